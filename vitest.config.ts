@@ -3,8 +3,8 @@ import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type ProjectConfig, type TestSpecification } from "vitest/node";
-import { v8FlagsFor } from "./src/app/cli/v8-flags.js";
-import { compiledModules } from "./test/compiled-modules.js";
+import { v8FlagsFor } from "./src/app/cli/v8-flags.ts";
+import { compiledModules } from "./test/compiled-modules.ts";
 
 const TESTS = fileURLToPath(new URL("test", import.meta.url));
 

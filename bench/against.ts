@@ -1,9 +1,9 @@
 /** Measures a job alternately in this checkout and in the one that `--against` names. `small` runs one round instead of three. */
 import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
-import { type CommandTime, otherCheckout, timeCommand } from "./command.js";
-import { median } from "./measure.js";
-import { measurements } from "./report.js";
+import { type CommandTime, otherCheckout, timeCommand } from "./command.ts";
+import { median } from "./measure.ts";
+import { measurements } from "./report.ts";
 
 export type Cost = Pick<CommandTime, "cpuUs" | "answerUs" | "peakBytes">;
 type Job = (checkout: string) => Cost;

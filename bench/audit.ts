@@ -3,12 +3,12 @@
  * `production-centre-lost` scenario runs alternately with and without the audit.
  */
 import { fileURLToPath } from "node:url";
-import { packageFile } from "../src/base/package-files.js";
-import { simulate } from "../src/cluster/simulate.js";
-import { fileSource } from "../src/kube/read/files.js";
-import { loadScenario } from "../src/scenario/compile/compile.js";
-import { cpuSeconds } from "./measure.js";
-import { interleaved, measurements } from "./report.js";
+import { packageFile } from "../src/base/package-files.ts";
+import { simulate } from "../src/cluster/simulate.ts";
+import { fileSource } from "../src/kube/read/files.ts";
+import { loadScenario } from "../src/scenario/compile/compile.ts";
+import { cpuSeconds } from "./measure.ts";
+import { interleaved, measurements } from "./report.ts";
 
 const ROUNDS = 8;
 const file = fileURLToPath(packageFile("scenarios/production-centre-lost/scenario.yaml"));

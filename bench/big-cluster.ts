@@ -4,22 +4,22 @@
  * replicas of a Deployment. The same arguments always give the same cluster.
  */
 
-import { RandomStreams } from "../src/engine/random.js";
-import type { Affinity } from "../src/kube/api/affinity.js";
-import type { Labels } from "../src/kube/api/metadata.js";
-import { emptyPodSpec, type PodSpec } from "../src/kube/api/pods.js";
-import { compileMatchLabels } from "../src/kube/api/selectors.js";
-import type { Taint } from "../src/kube/api/tolerations.js";
-import { SchedulerCache } from "../src/policies/framework/cache.js";
-import type { Decision } from "../src/policies/framework/decision.js";
-import { SchedulingFramework } from "../src/policies/framework/framework.js";
-import { compileNode } from "../src/policies/framework/node.js";
-import { Nominator } from "../src/policies/framework/nominator.js";
-import type { PodInfo, PodShape } from "../src/policies/framework/pod-info.js";
-import type { ProfileSpec } from "../src/policies/framework/profile-spec.js";
-import { ResourceTable } from "../src/policies/framework/resources.js";
-import { compileShape } from "../src/policies/framework/shape.js";
-import { registryWith } from "../src/policies/registry.js";
+import { RandomStreams } from "../src/engine/random.ts";
+import type { Affinity } from "../src/kube/api/affinity.ts";
+import type { Labels } from "../src/kube/api/metadata.ts";
+import { emptyPodSpec, type PodSpec } from "../src/kube/api/pods.ts";
+import { compileMatchLabels } from "../src/kube/api/selectors.ts";
+import type { Taint } from "../src/kube/api/tolerations.ts";
+import { SchedulerCache } from "../src/policies/framework/cache.ts";
+import type { Decision } from "../src/policies/framework/decision.ts";
+import { SchedulingFramework } from "../src/policies/framework/framework.ts";
+import { compileNode } from "../src/policies/framework/node.ts";
+import { Nominator } from "../src/policies/framework/nominator.ts";
+import type { PodInfo, PodShape } from "../src/policies/framework/pod-info.ts";
+import type { ProfileSpec } from "../src/policies/framework/profile-spec.ts";
+import { ResourceTable } from "../src/policies/framework/resources.ts";
+import { compileShape } from "../src/policies/framework/shape.ts";
+import { registryWith } from "../src/policies/registry.ts";
 
 /** The allocatable resources of every node. */
 const NODE = { cpuMilli: 64_000, memoryBytes: 256 * 2 ** 30, pods: 110 };

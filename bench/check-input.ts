@@ -5,8 +5,8 @@ import {
   manifestText,
   WEAKNESSES,
   type WeaknessName,
-} from "../tools/generators/applications.js";
-import { generateSnapshot } from "../tools/generators/clusters.js";
+} from "../tools/generators/applications.ts";
+import { generateSnapshot } from "../tools/generators/clusters.ts";
 
 const WEAK_EVERY = 5;
 /** Gives about 2,000 pods for 300 Services. */

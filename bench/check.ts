@@ -5,11 +5,11 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { CheckResult } from "../src/base/check/result.js";
-import { manifestsWith, snapshotWith } from "./check-input.js";
-import { type CommandTime, otherCheckout, timeCommand } from "./command.js";
-import { median } from "./measure.js";
-import { measurements } from "./report.js";
+import type { CheckResult } from "../src/base/check/result.ts";
+import { manifestsWith, snapshotWith } from "./check-input.ts";
+import { type CommandTime, otherCheckout, timeCommand } from "./command.ts";
+import { median } from "./measure.ts";
+import { measurements } from "./report.ts";
 
 const IS_SNAPSHOT = process.argv.includes("snapshot");
 const SIZES = [...(IS_SNAPSHOT ? [] : [2]), 30, ...(process.argv.includes("small") ? [] : [300])];

@@ -2,10 +2,10 @@
  * Compares one run of three clusters with three runs of one cluster each, which have the same nodes, pods, users and
  * failures. The memory is the heap that the finished runs and their tables hold.
  */
-import { runModel, tablesOf } from "../src/cluster/simulate.js";
-import { collectGarbage, cpuSeconds } from "./measure.js";
-import { deployment, modelOf } from "./models.js";
-import { interleaved, measurements } from "./report.js";
+import { runModel, tablesOf } from "../src/cluster/simulate.ts";
+import { collectGarbage, cpuSeconds } from "./measure.ts";
+import { deployment, modelOf } from "./models.ts";
+import { interleaved, measurements } from "./report.ts";
 
 const CENTRES = ["a", "b", "c"];
 const [NODES, APPLICATIONS, REPLICAS] = [30, 15, 20];

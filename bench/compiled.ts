@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { packageFile } from "../src/base/package-files.js";
+import { packageFile } from "../src/base/package-files.ts";
 
 export interface Compiled {
   /** Runs the program on the given integers and returns the line that it prints. */

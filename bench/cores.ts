@@ -7,8 +7,8 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { LONG_JOBS, SHARED_JOBS } from "./long-jobs.js";
-import { measurements } from "./report.js";
+import { LONG_JOBS, SHARED_JOBS } from "./long-jobs.ts";
+import { measurements } from "./report.ts";
 
 interface Clocks {
   readonly criticalPathUs: number;

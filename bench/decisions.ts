@@ -2,12 +2,12 @@
  * Measures the CPU time of a scheduling decision as the cluster grows, while pods arrive and depart. The fast
  * scan and the reference scan, which runs the same plugins node by node, run in alternating rounds.
  */
-import type { KubernetesVersion } from "../src/kube/api/version.js";
-import { defaultProfile } from "../src/policies/profiles.js";
-import { BigCluster } from "./big-cluster.js";
-import { collectGarbage, formatNumber } from "./measure.js";
-import { interleaved, measurements } from "./report.js";
-import { Turnover } from "./turnover.js";
+import type { KubernetesVersion } from "../src/kube/api/version.ts";
+import { defaultProfile } from "../src/policies/profiles.ts";
+import { BigCluster } from "./big-cluster.ts";
+import { collectGarbage, formatNumber } from "./measure.ts";
+import { interleaved, measurements } from "./report.ts";
+import { Turnover } from "./turnover.ts";
 
 const SIZES = [100, 1_000, 5_000];
 /**

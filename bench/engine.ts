@@ -10,14 +10,14 @@
  */
 import { performance } from "node:perf_hooks";
 import { fileURLToPath } from "node:url";
-import { packageFile } from "../src/base/package-files.js";
-import { EventHeap } from "../src/engine/event-heap.js";
-import { EventList } from "../src/engine/event-list.js";
-import { RandomStreams } from "../src/engine/random.js";
-import { compiled } from "./compiled.js";
-import { cpuSeconds, formatNumber } from "./measure.js";
-import { RadixList } from "./radix-list.js";
-import { interleaved, measurements } from "./report.js";
+import { packageFile } from "../src/base/package-files.ts";
+import { EventHeap } from "../src/engine/event-heap.ts";
+import { EventList } from "../src/engine/event-list.ts";
+import { RandomStreams } from "../src/engine/random.ts";
+import { compiled } from "./compiled.ts";
+import { cpuSeconds, formatNumber } from "./measure.ts";
+import { RadixList } from "./radix-list.ts";
+import { interleaved, measurements } from "./report.ts";
 
 interface PlainEvent {
   readonly time: number;
@@ -130,9 +130,9 @@ for (const size of [100, 1_000, 10_000, 100_000, 1_000_000]) compare(size);
  * cluster's). A push is recorded as the event's time and a pop as -1.
  */
 async function operationsOf(scenario: string, limit: number): Promise<Float64Array[]> {
-  const { loadScenario } = await import("../src/scenario/compile/compile.js");
-  const { fileSource } = await import("../src/kube/read/files.js");
-  const { simulate } = await import("../src/cluster/simulate.js");
+  const { loadScenario } = await import("../src/scenario/compile/compile.ts");
+  const { fileSource } = await import("../src/kube/read/files.ts");
+  const { simulate } = await import("../src/cluster/simulate.ts");
   const { compiled } = loadScenario(fileURLToPath(packageFile(`bench/${scenario}`)), fileSource());
   const [policy] = compiled?.policies ?? [];
   if (compiled === undefined || policy === undefined) throw new Error(`${scenario} does not compile`);

@@ -3,19 +3,19 @@
  * default topology spread.
  */
 
-import { RandomStreams } from "../src/engine/random.js";
-import { emptyPodSpec } from "../src/kube/api/pods.js";
-import { compileMatchLabels } from "../src/kube/api/selectors.js";
-import { SchedulerCache } from "../src/policies/framework/cache.js";
-import { SchedulingFramework } from "../src/policies/framework/framework.js";
-import { compileNode } from "../src/policies/framework/node.js";
-import { Nominator } from "../src/policies/framework/nominator.js";
-import type { PodInfo } from "../src/policies/framework/pod-info.js";
-import { ResourceTable } from "../src/policies/framework/resources.js";
-import { compileShape } from "../src/policies/framework/shape.js";
-import { defaultProfile } from "../src/policies/profiles.js";
-import { registryWith } from "../src/policies/registry.js";
-import { cpuSeconds } from "./measure.js";
+import { RandomStreams } from "../src/engine/random.ts";
+import { emptyPodSpec } from "../src/kube/api/pods.ts";
+import { compileMatchLabels } from "../src/kube/api/selectors.ts";
+import { SchedulerCache } from "../src/policies/framework/cache.ts";
+import { SchedulingFramework } from "../src/policies/framework/framework.ts";
+import { compileNode } from "../src/policies/framework/node.ts";
+import { Nominator } from "../src/policies/framework/nominator.ts";
+import type { PodInfo } from "../src/policies/framework/pod-info.ts";
+import { ResourceTable } from "../src/policies/framework/resources.ts";
+import { compileShape } from "../src/policies/framework/shape.ts";
+import { defaultProfile } from "../src/policies/profiles.ts";
+import { registryWith } from "../src/policies/registry.ts";
+import { cpuSeconds } from "./measure.ts";
 
 const NANO = 10n ** 9n;
 const MEBIBYTE = 2n ** 20n;

@@ -3,11 +3,11 @@
  * relative to real time.
  */
 import { fileURLToPath } from "node:url";
-import { packageFile } from "../src/base/package-files.js";
-import { simulate } from "../src/cluster/simulate.js";
-import { fileSource } from "../src/kube/read/files.js";
-import { loadScenario } from "../src/scenario/compile/compile.js";
-import { cpuSeconds, formatNumber } from "./measure.js";
+import { packageFile } from "../src/base/package-files.ts";
+import { simulate } from "../src/cluster/simulate.ts";
+import { fileSource } from "../src/kube/read/files.ts";
+import { loadScenario } from "../src/scenario/compile/compile.ts";
+import { cpuSeconds, formatNumber } from "./measure.ts";
 
 const file = fileURLToPath(packageFile("scenarios/production-centre-lost/scenario.yaml"));
 const { compiled } = loadScenario(file, fileSource());

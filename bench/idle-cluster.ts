@@ -8,13 +8,13 @@
  * reports the mean cost of a day in each month.
  */
 
-import { Cluster } from "../src/cluster/cluster.js";
-import { simulate } from "../src/cluster/simulate.js";
-import { RandomStreams } from "../src/engine/random.js";
-import { registryWith } from "../src/policies/registry.js";
-import { cpuSeconds, formatNumber, median } from "./measure.js";
-import { modelOf } from "./models.js";
-import { NODE_FAILURES, quietCluster } from "./quiet-cluster.js";
+import { Cluster } from "../src/cluster/cluster.ts";
+import { simulate } from "../src/cluster/simulate.ts";
+import { RandomStreams } from "../src/engine/random.ts";
+import { registryWith } from "../src/policies/registry.ts";
+import { cpuSeconds, formatNumber, median } from "./measure.ts";
+import { modelOf } from "./models.ts";
+import { NODE_FAILURES, quietCluster } from "./quiet-cluster.ts";
 
 const ROUNDS = 5;
 const HOUR_US = 3_600_000_000;

@@ -8,16 +8,16 @@
  * with the event-by-event simulation.
  */
 
-import { RandomStreams } from "../src/engine/random.js";
-import { Simulation } from "../src/engine/simulation.js";
-import { SequentialWriter } from "../src/etcd/clients/workloads.js";
-import { MEASURED_COSTS } from "../src/etcd/defaults.js";
-import { ETCD_MODEL_DEFAULTS } from "../src/etcd/model.js";
-import { EtcdSimulation } from "../src/etcd/simulation.js";
-import { BareGroup } from "../tools/bare-raft/group.js";
-import { cpuSeconds, formatNumber, median } from "./measure.js";
+import { RandomStreams } from "../src/engine/random.ts";
+import { Simulation } from "../src/engine/simulation.ts";
+import { SequentialWriter } from "../src/etcd/clients/workloads.ts";
+import { MEASURED_COSTS } from "../src/etcd/defaults.ts";
+import { ETCD_MODEL_DEFAULTS } from "../src/etcd/model.ts";
+import { EtcdSimulation } from "../src/etcd/simulation.ts";
+import { BareGroup } from "../tools/bare-raft/group.ts";
+import { cpuSeconds, formatNumber, median } from "./measure.ts";
 
-type Model = import("../tools/bare-raft/model.js").BareGroupModel;
+type Model = import("../tools/bare-raft/model.ts").BareGroupModel;
 
 const SECOND = 1_000_000;
 const HOUR = 3600 * SECOND;
@@ -74,7 +74,7 @@ function bareEvent(): number {
  * The model of five full etcd members. Frequent snapshots keep the Raft log short, because a restarting
  * member reads the whole log.
  */
-function etcdModel(skips: boolean): import("../src/etcd/model.js").EtcdModel {
+function etcdModel(skips: boolean): import("../src/etcd/model.ts").EtcdModel {
   const hosts = Array.from({ length: 6 }, (_, h) => ({ name: `host-${h}`, centre: "one" }));
   return {
     ...ETCD_MODEL_DEFAULTS,
@@ -179,4 +179,4 @@ console.log(
     `${formatNumber(etcdWhole)} s (from six hours): ${formatNumber(etcdWhole / etcdYear.seconds)} times as fast`,
 );
 
-await import("./idle-cluster.js");
+await import("./idle-cluster.ts");

@@ -6,8 +6,8 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Cost, commandIn, measureAgainst } from "./against.js";
-import { SHARED_JOBS as JOBS, LONG_JOBS } from "./long-jobs.js";
+import { type Cost, commandIn, measureAgainst } from "./against.ts";
+import { SHARED_JOBS as JOBS, LONG_JOBS } from "./long-jobs.ts";
 
 const GNU_TIME = "/usr/bin/time";
 

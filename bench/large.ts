@@ -8,11 +8,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { packageFile } from "../src/base/package-files.js";
-import { REPLICAS, requestsOf } from "./filling.js";
-import { formatNumber } from "./measure.js";
-import { deployment, threeCentres } from "./models.js";
-import { measurements } from "./report.js";
+import { packageFile } from "../src/base/package-files.ts";
+import { REPLICAS, requestsOf } from "./filling.ts";
+import { formatNumber } from "./measure.ts";
+import { deployment, threeCentres } from "./models.ts";
+import { measurements } from "./report.ts";
 
 const COMMAND = fileURLToPath(packageFile("dist/cli/main.js"));
 /** A preloaded module that makes the command print its resource usage on exit. */

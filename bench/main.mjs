@@ -55,7 +55,7 @@ for (const name of wanted.length > 0 ? wanted : ALL) {
   await import(`../build/bench/${name}.js`);
 }
 if (values.json !== undefined) {
-  const { measurements } = await import("../build/bench/report.js");
+  const { measurements } = await import("../bench/report.ts");
   const machine = { node: process.version, cpus: cpus().length, load: loadavg()[0] };
   writeFileSync(values.json, `${JSON.stringify({ machine, measurements }, null, 2)}\n`);
 }

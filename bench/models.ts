@@ -1,6 +1,6 @@
 /** Builds scenarios in memory for the benches. */
-import { compile } from "../src/scenario/compile/compile.js";
-import { parseScenario } from "../src/scenario/scenario.js";
+import { compile } from "../src/scenario/compile/compile.ts";
+import { parseScenario } from "../src/scenario/scenario.ts";
 
 /**
  * Compiles a scenario with the given `spec`, whose workload is `apps` (as `apps.yaml`). Returns its model and

@@ -5,10 +5,10 @@
  * give the same digest (a hash of the run's results).
  */
 
-import { simulate } from "../src/cluster/simulate.js";
-import { cpuSeconds, formatNumber } from "./measure.js";
-import { deployment, modelOf, threeCentres } from "./models.js";
-import { interleaved, measurements } from "./report.js";
+import { simulate } from "../src/cluster/simulate.ts";
+import { cpuSeconds, formatNumber } from "./measure.ts";
+import { deployment, modelOf, threeCentres } from "./models.ts";
+import { interleaved, measurements } from "./report.ts";
 
 const SIZES = [150, 600] as const;
 const COMPARED_NODES = 30;

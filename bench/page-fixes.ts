@@ -6,10 +6,10 @@ import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { chromium } from "playwright-core";
-import { CHROMIUM, cpuClockOf } from "./browser.js";
-import { otherCheckout } from "./command.js";
-import { SHARED_JOBS } from "./long-jobs.js";
-import { formatNumber } from "./measure.js";
+import { CHROMIUM, cpuClockOf } from "./browser.ts";
+import { otherCheckout } from "./command.ts";
+import { SHARED_JOBS } from "./long-jobs.ts";
+import { formatNumber } from "./measure.ts";
 
 const FILES = ["scenario.yaml", "services.yaml"].map((name) => join(SHARED_JOBS, "tickets", name));
 const STEPS = ["Open the files", "Find fixes", "Apply the fixes"] as const;

@@ -4,9 +4,9 @@
  * the first screen appears. Needs Chromium.
  */
 import { type Browser, chromium } from "playwright-core";
-import { packageFile } from "../src/base/package-files.js";
-import { CHROMIUM, cpuClockOf } from "./browser.js";
-import { formatNumber } from "./measure.js";
+import { packageFile } from "../src/base/package-files.ts";
+import { CHROMIUM, cpuClockOf } from "./browser.ts";
+import { formatNumber } from "./measure.ts";
 
 const NODES_IN_CENTRE = [1_700, 1_700, 1_600];
 const DEPLOYMENTS = 50;

@@ -5,10 +5,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { findPlan } from "../src/capacity/plan-capacity.js";
-import type { PlanOptions } from "../src/capacity/plan-options.js";
-import { collectGarbage, median } from "./measure.js";
-import { measurements } from "./report.js";
+import { findPlan } from "../src/capacity/plan-capacity.ts";
+import type { PlanOptions } from "../src/capacity/plan-options.ts";
+import { collectGarbage, median } from "./measure.ts";
+import { measurements } from "./report.ts";
 
 const [MONTHS, GROWTH] = [24, 0.04];
 const ROUNDS = process.argv.includes("small") ? 1 : 3;

@@ -3,11 +3,11 @@
  * cohort and reclaim their quota by preemption. Half of them are offered more work than their quota. The same
  * Jobs then run without Kueue, as the baseline. `small` runs a tenth of the Jobs on a tenth of the nodes.
  */
-import { simulate } from "../src/cluster/simulate.js";
-import { formatProblem } from "../src/kube/read/problems.js";
-import { loadScenario } from "../src/scenario/compile/compile.js";
-import { collectGarbage, cpuSeconds, formatNumber } from "./measure.js";
-import { measurements } from "./report.js";
+import { simulate } from "../src/cluster/simulate.ts";
+import { formatProblem } from "../src/kube/read/problems.ts";
+import { loadScenario } from "../src/scenario/compile/compile.ts";
+import { collectGarbage, cpuSeconds, formatNumber } from "./measure.ts";
+import { measurements } from "./report.ts";
 
 const NODES = process.argv.includes("small") ? 100 : 1_000;
 const JOBS = 100 * NODES;

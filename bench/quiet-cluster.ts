@@ -1,5 +1,5 @@
 /** A mostly idle cluster of 1,002 nodes, 10,000 pods and five etcd members. */
-import { deployment, threeCentres } from "./models.js";
+import { deployment, threeCentres } from "./models.ts";
 
 /** About 1.5 node failures a day. */
 export const NODE_FAILURES = [

@@ -3,15 +3,15 @@
  * Prints ticks per CPU second and the speed relative to real time (ten ticks per second on each member).
  */
 
-import { ETCD_RAFT_DEFAULTS } from "../src/raft/host.js";
-import { RaftNode } from "../src/raft/node.js";
-import { cpuSeconds, formatNumber, median } from "./measure.js";
+import { ETCD_RAFT_DEFAULTS } from "../src/raft/host.ts";
+import { RaftNode } from "../src/raft/node.ts";
+import { cpuSeconds, formatNumber, median } from "./measure.ts";
 
 const MEMBERS = 5;
 const ROUNDS = 100_000;
 const TICKS_PER_SECOND = 10;
 
-type Node = import("../src/raft/node.js").RaftNode;
+type Node = import("../src/raft/node.ts").RaftNode;
 type Effects = ReturnType<Node["tick"]>;
 
 /** Five members with the first as leader. Messages arrive and writes become durable immediately. */

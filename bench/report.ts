@@ -1,5 +1,5 @@
 /** One result of a bench, kept for `--json`. */
-import { median } from "./measure.js";
+import { median } from "./measure.ts";
 
 export interface Measurement {
   readonly bench: string;

@@ -4,14 +4,14 @@
  * (request-path/study.yaml).
  */
 import { fileURLToPath } from "node:url";
-import { packageFile } from "../src/base/package-files.js";
-import { simulate } from "../src/cluster/simulate.js";
-import { fileSource } from "../src/kube/read/files.js";
-import { Problems } from "../src/kube/read/problems.js";
-import { compile } from "../src/scenario/compile/compile.js";
-import { parseStudy, variantScenario } from "../src/scenario/study.js";
-import { cpuSeconds } from "./measure.js";
-import { interleaved, measurements } from "./report.js";
+import { packageFile } from "../src/base/package-files.ts";
+import { simulate } from "../src/cluster/simulate.ts";
+import { fileSource } from "../src/kube/read/files.ts";
+import { Problems } from "../src/kube/read/problems.ts";
+import { compile } from "../src/scenario/compile/compile.ts";
+import { parseStudy, variantScenario } from "../src/scenario/study.ts";
+import { cpuSeconds } from "./measure.ts";
+import { interleaved, measurements } from "./report.ts";
 
 const ROUNDS = 9;
 /**

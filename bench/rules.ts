@@ -3,13 +3,13 @@
  * that selects the pods of its own application. A small and a large cluster run in alternating rounds.
  */
 
-import type { TopologySpreadConstraint } from "../src/kube/api/affinity.js";
-import type { Labels } from "../src/kube/api/metadata.js";
-import { defaultProfile } from "../src/policies/profiles.js";
-import { BigCluster, type PodRule } from "./big-cluster.js";
-import { collectGarbage, formatNumber } from "./measure.js";
-import { interleaved, measurements } from "./report.js";
-import { Turnover } from "./turnover.js";
+import type { TopologySpreadConstraint } from "../src/kube/api/affinity.ts";
+import type { Labels } from "../src/kube/api/metadata.ts";
+import { defaultProfile } from "../src/policies/profiles.ts";
+import { BigCluster, type PodRule } from "./big-cluster.ts";
+import { collectGarbage, formatNumber } from "./measure.ts";
+import { interleaved, measurements } from "./report.ts";
+import { Turnover } from "./turnover.ts";
 
 const HOST = "kubernetes.io/hostname";
 const ZONE = "topology.kubernetes.io/zone";

@@ -11,22 +11,22 @@
  * third.
  */
 
-import { parseQuantity } from "../src/base/units/quantity.js";
-import { RandomStreams } from "../src/engine/random.js";
-import type { Affinity, TopologySpreadConstraint } from "../src/kube/api/affinity.js";
-import { emptyPodSpec, type PodSpec } from "../src/kube/api/pods.js";
-import { SchedulerCache } from "../src/policies/framework/cache.js";
-import { SchedulingFramework } from "../src/policies/framework/framework.js";
-import { compileNode } from "../src/policies/framework/node.js";
-import { Nominator } from "../src/policies/framework/nominator.js";
-import type { PodInfo } from "../src/policies/framework/pod-info.js";
-import { ResourceTable } from "../src/policies/framework/resources.js";
-import { compileShape } from "../src/policies/framework/shape.js";
-import { defaultProfile } from "../src/policies/profiles.js";
-import { registryWith } from "../src/policies/registry.js";
-import { fill } from "./filling.js";
-import { cpuSeconds, formatNumber } from "./measure.js";
-import { interleaved, measurements } from "./report.js";
+import { parseQuantity } from "../src/base/units/quantity.ts";
+import { RandomStreams } from "../src/engine/random.ts";
+import type { Affinity, TopologySpreadConstraint } from "../src/kube/api/affinity.ts";
+import { emptyPodSpec, type PodSpec } from "../src/kube/api/pods.ts";
+import { SchedulerCache } from "../src/policies/framework/cache.ts";
+import { SchedulingFramework } from "../src/policies/framework/framework.ts";
+import { compileNode } from "../src/policies/framework/node.ts";
+import { Nominator } from "../src/policies/framework/nominator.ts";
+import type { PodInfo } from "../src/policies/framework/pod-info.ts";
+import { ResourceTable } from "../src/policies/framework/resources.ts";
+import { compileShape } from "../src/policies/framework/shape.ts";
+import { defaultProfile } from "../src/policies/profiles.ts";
+import { registryWith } from "../src/policies/registry.ts";
+import { fill } from "./filling.ts";
+import { cpuSeconds, formatNumber } from "./measure.ts";
+import { interleaved, measurements } from "./report.ts";
 
 const SIZES = [100, 500, 1_000, 5_000];
 const KINDS = ["basic", "spread", "anti-affinity"] as const;

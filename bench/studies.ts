@@ -5,9 +5,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { commandIn, measureAgainst } from "./against.js";
-import { manifestsWith } from "./check-input.js";
-import { NODE_FAILURES, quietCluster } from "./quiet-cluster.js";
+import { commandIn, measureAgainst } from "./against.ts";
+import { manifestsWith } from "./check-input.ts";
+import { NODE_FAILURES, quietCluster } from "./quiet-cluster.ts";
 
 const BANK = ["run", "bench/bank.yaml", "--each-failure", "--replications", "1"];
 

@@ -2,11 +2,11 @@
  * Schedules and removes pods on a {@link BigCluster}, measures the time and compares the decisions with a
  * baseline.
  */
-import type { Decision } from "../src/policies/framework/decision.js";
-import type { PodInfo } from "../src/policies/framework/pod-info.js";
-import type { ProfileSpec } from "../src/policies/framework/profile-spec.js";
-import { type BigCluster, outcomeOf } from "./big-cluster.js";
-import { cpuSeconds } from "./measure.js";
+import type { Decision } from "../src/policies/framework/decision.ts";
+import type { PodInfo } from "../src/policies/framework/pod-info.ts";
+import type { ProfileSpec } from "../src/policies/framework/profile-spec.ts";
+import { type BigCluster, outcomeOf } from "./big-cluster.ts";
+import { cpuSeconds } from "./measure.ts";
 
 /**
  * Protects the first Turnover and its scheduler from garbage collection. V8 fixes the object size of a class

@@ -6,12 +6,12 @@
  */
 import { Session } from "node:inspector/promises";
 import { fileURLToPath } from "node:url";
-import { packageFile } from "../src/base/package-files.js";
-import { simulate } from "../src/cluster/simulate.js";
-import { fileSource } from "../src/kube/read/files.js";
-import { loadScenario } from "../src/scenario/compile/compile.js";
-import { cpuSeconds, formatNumber } from "./measure.js";
-import { measurements } from "./report.js";
+import { packageFile } from "../src/base/package-files.ts";
+import { simulate } from "../src/cluster/simulate.ts";
+import { fileSource } from "../src/kube/read/files.ts";
+import { loadScenario } from "../src/scenario/compile/compile.ts";
+import { cpuSeconds, formatNumber } from "./measure.ts";
+import { measurements } from "./report.ts";
 
 const RUNS = [
   "../scenarios/production-centre-lost/scenario.yaml",

@@ -1,5 +1,5 @@
 import { describe, it } from "vitest";
-import { expectRecordedDigests, QUICK, SHIPPED } from "./digest-checks.js";
+import { expectRecordedDigests, QUICK, SHIPPED } from "./digest-checks.ts";
 
 describe("test/digests.json", () => {
   const others = SHIPPED.filter((name) => !QUICK.includes(name));

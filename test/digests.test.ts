@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { expectRecordedDigests, QUICK, RECORDED, REGENERATE, SHIPPED } from "./digest-checks.js";
+import { expectRecordedDigests, QUICK, RECORDED, REGENERATE, SHIPPED } from "./digest-checks.ts";
 
 describe("test/digests.json", () => {
   it.each(QUICK)("matches the runs of %s", (name) => expectRecordedDigests(name));

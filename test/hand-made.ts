@@ -1,17 +1,17 @@
 /** Hand-made records and result rows, for tests of one rule that need no simulation. */
-import type { CauseRow } from "../src/base/metrics/causes.js";
-import type { ConditionRow } from "../src/base/metrics/conditions.js";
-import { NO_REASONS } from "../src/base/metrics/pending-reasons.js";
-import { type FailureRow, type Replication, STAGES } from "../src/base/metrics/replication.js";
-import { type Micros, SECOND } from "../src/base/units/time.js";
-import type { Variate } from "../src/base/units/variate.js";
-import type { FailureModel } from "../src/cluster/model/failures.js";
-import type { Model } from "../src/cluster/model/model.js";
-import type { SuccessHistory } from "../src/cluster/requests/success-history.js";
-import type { PodRecord } from "../src/cluster/store/records.js";
-import type { SimplificationFacts } from "../src/outages/simplification-facts.js";
-import type { TrialFacts } from "../src/outages/trial-facts.js";
-import { layOutTopology } from "../src/topology/topology.js";
+import type { CauseRow } from "../src/base/metrics/causes.ts";
+import type { ConditionRow } from "../src/base/metrics/conditions.ts";
+import { NO_REASONS } from "../src/base/metrics/pending-reasons.ts";
+import { type FailureRow, type Replication, STAGES } from "../src/base/metrics/replication.ts";
+import { type Micros, SECOND } from "../src/base/units/time.ts";
+import type { Variate } from "../src/base/units/variate.ts";
+import type { FailureModel } from "../src/cluster/model/failures.ts";
+import type { Model } from "../src/cluster/model/model.ts";
+import type { SuccessHistory } from "../src/cluster/requests/success-history.ts";
+import type { PodRecord } from "../src/cluster/store/records.ts";
+import type { SimplificationFacts } from "../src/outages/simplification-facts.ts";
+import type { TrialFacts } from "../src/outages/trial-facts.ts";
+import { layOutTopology } from "../src/topology/topology.ts";
 
 type Whole = string | number | bigint | boolean | ReadonlyMap<unknown, unknown> | ReadonlySet<unknown>;
 

@@ -1,6 +1,6 @@
 /** Takes sentences and commands out of what a command has printed. */
 import { execFileSync } from "node:child_process";
-import { present } from "../src/base/assert.js";
+import { present } from "../src/base/assert.ts";
 
 /** Undoes the wrapping of lines. */
 export function prose(text: string): string {

@@ -1,6 +1,6 @@
 /** Asks a real kube-scheduler from the PATH whether it accepts a configuration. */
 import { spawnSync } from "node:child_process";
-import { isOnPath } from "./real-api-server.js";
+import { isOnPath } from "./real-api-server.ts";
 
 export const hasScheduler = isOnPath("kube-scheduler");
 

@@ -3,7 +3,7 @@ import { appendFileSync } from "node:fs";
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect } from "vitest";
-import { cpuSeconds } from "../tools/faults/cpu-time.js";
+import { cpuSeconds } from "../tools/faults/cpu-time.ts";
 
 const ROOT = fileURLToPath(new URL("..", import.meta.url));
 

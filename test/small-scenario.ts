@@ -1,6 +1,6 @@
 /** Writes scenarios that are small enough for their answers to be worked out by hand. */
 import { join } from "node:path";
-import type { Workspace } from "./app/cli/harness.js";
+import type { Workspace } from "./app/cli/harness.ts";
 
 /** A pool of nodes with 4 CPUs. */
 export function nodePool(name: string, count: number, fields: object = {}): object {

@@ -17,13 +17,13 @@
  * `seatrial merge` makes the same {@link Assessment} from the runs of all shards without simulating anything.
  */
 
-import { assert } from "../base/assert.js";
-import type { CompactRun } from "../base/metrics/replication.js";
-import type { AssessedScenario, AssessOptions } from "./assessed-scenario.js";
-import { Assessment } from "./assessment.js";
-import { type ChallengeRecord, challengeScenario } from "./challenge/challenge.js";
-import type { ChallengeDepth, Depth } from "./depth.js";
-import { ownRunsOf, type RunnableScenario } from "./own-runs.js";
+import { assert } from "../base/assert.ts";
+import type { CompactRun } from "../base/metrics/replication.ts";
+import type { AssessedScenario, AssessOptions } from "./assessed-scenario.ts";
+import { Assessment } from "./assessment.ts";
+import { type ChallengeRecord, challengeScenario } from "./challenge/challenge.ts";
+import type { ChallengeDepth, Depth } from "./depth.ts";
+import { ownRunsOf, type RunnableScenario } from "./own-runs.ts";
 
 export type { AssessedScenario, AssessOptions, ChallengeRecord };
 

@@ -1,13 +1,13 @@
 /** What a command hands to `assess` for a challenge: the scenario, and how its simulations are run. */
 
-import type { CompactRun } from "../base/metrics/replication.js";
-import type { FollowUpOptions } from "../experiments/execution/kind.js";
-import type { Version } from "../experiments/input/derived-scenario.js";
-import type { OpenedScenario } from "../experiments/input/open-scenario.js";
-import type { ExperimentInputOptions } from "../experiments/input/options.js";
-import type { RunOutcome } from "../experiments/runner/runs.js";
-import type { ChallengeOptions } from "./challenge/placements.js";
-import type { Purpose } from "./depth.js";
+import type { CompactRun } from "../base/metrics/replication.ts";
+import type { FollowUpOptions } from "../experiments/execution/kind.ts";
+import type { Version } from "../experiments/input/derived-scenario.ts";
+import type { OpenedScenario } from "../experiments/input/open-scenario.ts";
+import type { ExperimentInputOptions } from "../experiments/input/options.ts";
+import type { RunOutcome } from "../experiments/runner/runs.ts";
+import type { ChallengeOptions } from "./challenge/placements.ts";
+import type { Purpose } from "./depth.ts";
 
 /** The files, compiled with their failures, under one of their policies. */
 export interface AssessedScenario extends Version {

@@ -11,23 +11,23 @@
  * not, because a chosen run is no random sample.
  */
 
-import { present } from "../base/assert.js";
-import type { CompactRun } from "../base/metrics/replication.js";
-import type { Version } from "../experiments/input/derived-scenario.js";
-import type { ExperimentResult } from "../experiments/runner/experiment.js";
-import { objectiveContext } from "../experiments/runner/objective-context.js";
-import { evaluateObjectives, isUntested, type Verdict } from "../experiments/runner/objectives.js";
-import { separateFailuresOf } from "../experiments/statistics/failure-runs.js";
-import { withChosenRuns } from "../experiments/statistics/summary.js";
-import type { ChallengeRecord } from "./challenge/challenge.js";
-import { numberedRuns } from "./challenge/chosen-runs.js";
-import type { Purpose } from "./depth.js";
-import { certaintyOf, type ObjectiveCertainty } from "./judgement/certainty.js";
-import { type Judgement, type PolicyOutcome, withReasons } from "./judgement/judge.js";
-import { judgeResults, outcomesIn, unmodelledReasons } from "./judgement/judge-scenario.js";
-import { judgeOutcomes } from "./judgement/outcomes.js";
-import { requirementsOf } from "./judgement/requirements.js";
-import { type ScenarioResults, scenarioResultsOf } from "./scenario-results.js";
+import { present } from "../base/assert.ts";
+import type { CompactRun } from "../base/metrics/replication.ts";
+import type { Version } from "../experiments/input/derived-scenario.ts";
+import type { ExperimentResult } from "../experiments/runner/experiment.ts";
+import { objectiveContext } from "../experiments/runner/objective-context.ts";
+import { evaluateObjectives, isUntested, type Verdict } from "../experiments/runner/objectives.ts";
+import { separateFailuresOf } from "../experiments/statistics/failure-runs.ts";
+import { withChosenRuns } from "../experiments/statistics/summary.ts";
+import type { ChallengeRecord } from "./challenge/challenge.ts";
+import { numberedRuns } from "./challenge/chosen-runs.ts";
+import type { Purpose } from "./depth.ts";
+import { certaintyOf, type ObjectiveCertainty } from "./judgement/certainty.ts";
+import { type Judgement, type PolicyOutcome, withReasons } from "./judgement/judge.ts";
+import { judgeResults, outcomesIn, unmodelledReasons } from "./judgement/judge-scenario.ts";
+import { judgeOutcomes } from "./judgement/outcomes.ts";
+import { requirementsOf } from "./judgement/requirements.ts";
+import { type ScenarioResults, scenarioResultsOf } from "./scenario-results.ts";
 
 export interface JudgedScenario extends Version {
   readonly purpose: Purpose;

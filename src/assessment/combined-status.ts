@@ -1,5 +1,5 @@
 /** Gives one status to a study and the scenarios that extend it with further failures. The pages import it. */
-import type { VerdictStatus } from "./label.js";
+import type { VerdictStatus } from "./label.ts";
 
 /** A part without a verdict prevents a PASS of the whole. */
 const WORST_FIRST: readonly VerdictStatus[] = ["fail", "warn", "none", "pass"];

@@ -10,12 +10,12 @@
  * label is WARN, with the reason `atRisk`. `seatrial run` exits with 0, and with `--fail-on-risk` it exits with 1.
  */
 
-import type { Verdict } from "../experiments/runner/objectives.js";
-import type { Judgement } from "./judgement/judge.js";
-import { hasTestedNothing } from "./judgement/judge-scenario.js";
-import { fails } from "./label.js";
-import type { PlanChallenge } from "./plan/refutation.js";
-import { isRefuted } from "./plan/refutation.js";
+import type { Verdict } from "../experiments/runner/objectives.ts";
+import type { Judgement } from "./judgement/judge.ts";
+import { hasTestedNothing } from "./judgement/judge-scenario.ts";
+import { fails } from "./label.ts";
+import type { PlanChallenge } from "./plan/refutation.ts";
+import { isRefuted } from "./plan/refutation.ts";
 
 export interface ExperimentEnd {
   /** It is undefined if nothing was judged, as in a shard that only stores its runs. */

@@ -13,8 +13,8 @@
  * The exit code does not follow from the label alone; see exit-code.ts.
  */
 
-import type { Judgement } from "./judgement/judge.js";
-import { type JudgedResult, RESULTS, type Reason, type ReasonKind } from "./judgement/reasons.js";
+import type { Judgement } from "./judgement/judge.ts";
+import { type JudgedResult, RESULTS, type Reason, type ReasonKind } from "./judgement/reasons.ts";
 
 /** It is shown in capitals. `none` shows no label. */
 export type VerdictStatus = "pass" | "warn" | "fail" | "none";

@@ -6,24 +6,24 @@
  * one run of each. A plan can also ask for more runs than the scenario has, until its objectives are decided.
  */
 
-import { assert, present } from "../base/assert.js";
-import type { CompactRun, Replication } from "../base/metrics/replication.js";
-import type { ScenarioModel } from "../cluster/model/model.js";
-import type { FollowUpOptions } from "../experiments/execution/kind.js";
-import type { Version } from "../experiments/input/derived-scenario.js";
+import { assert, present } from "../base/assert.ts";
+import type { CompactRun, Replication } from "../base/metrics/replication.ts";
+import type { ScenarioModel } from "../cluster/model/model.ts";
+import type { FollowUpOptions } from "../experiments/execution/kind.ts";
+import type { Version } from "../experiments/input/derived-scenario.ts";
 import {
   type ExperimentResult,
   type NamedRun,
   resultOf,
   scenarioOutcome,
   scenarioPlan,
-} from "../experiments/runner/experiment.js";
-import { type RunPlanOptions, runPlan } from "../experiments/runner/runner.js";
-import { compareTableOrder, planRuns, type RunOutcome } from "../experiments/runner/runs.js";
-import { replicationsFor } from "../scenario/compile/failures.js";
-import { Assessment } from "./assessment.js";
-import type { Purpose } from "./depth.js";
-import { replicationsNeeded } from "./judgement/certainty.js";
+} from "../experiments/runner/experiment.ts";
+import { type RunPlanOptions, runPlan } from "../experiments/runner/runner.ts";
+import { compareTableOrder, planRuns, type RunOutcome } from "../experiments/runner/runs.ts";
+import { replicationsFor } from "../scenario/compile/failures.ts";
+import { Assessment } from "./assessment.ts";
+import type { Purpose } from "./depth.ts";
+import { replicationsNeeded } from "./judgement/certainty.ts";
 
 export interface RunnableScenario<Run> extends Version {
   readonly purpose: Purpose;

@@ -10,17 +10,17 @@
  * although they can be of any kind.
  */
 
-import { present } from "../base/assert.js";
-import { WITH_ASSUMPTIONS } from "../base/released-assumptions.js";
-import { WITH_UNMODELLED } from "../base/released-problems.js";
-import { Conversion } from "../base/translation.js";
-import { WITH_IMPROVEMENTS, WITH_QUESTIONS } from "../remedies/released-questions.js";
+import { present } from "../base/assert.ts";
+import { WITH_ASSUMPTIONS } from "../base/released-assumptions.ts";
+import { WITH_UNMODELLED } from "../base/released-problems.ts";
+import { Conversion } from "../base/translation.ts";
+import { WITH_IMPROVEMENTS, WITH_QUESTIONS } from "../remedies/released-questions.ts";
 import {
   missingChallenge,
   type Reason,
   type ReasonKind,
   type UnchallengedCause,
-} from "./judgement/reasons.js";
+} from "./judgement/reasons.ts";
 
 /** Each released kind that is part of a merged kind. All other kinds are released under their own names. */
 const MERGED_KINDS = {

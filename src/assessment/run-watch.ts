@@ -4,17 +4,17 @@
  * Nothing here is part of a result. The runs end in any order, and each is judged again with all the others afterwards.
  */
 
-import { present } from "../base/assert.js";
-import type { CompactRun } from "../base/metrics/replication.js";
-import type { Version } from "../experiments/input/derived-scenario.js";
-import { heldRun } from "../experiments/runner/runs.js";
-import type { FailureOutcome } from "../outages/types.js";
-import { type CertainFail, failingMiss } from "./challenge/certain-fail.js";
-import { turnsOf } from "./challenge/failure-runs.js";
-import { missesIn } from "./challenge/misses.js";
-import { coverageOf } from "./challenge/scope.js";
-import { withOnlyTurn } from "./challenge/trial-simulator.js";
-import { type VersionResults, versionResults } from "./version-results.js";
+import { present } from "../base/assert.ts";
+import type { CompactRun } from "../base/metrics/replication.ts";
+import type { Version } from "../experiments/input/derived-scenario.ts";
+import { heldRun } from "../experiments/runner/runs.ts";
+import type { FailureOutcome } from "../outages/types.ts";
+import { type CertainFail, failingMiss } from "./challenge/certain-fail.ts";
+import { turnsOf } from "./challenge/failure-runs.ts";
+import { missesIn } from "./challenge/misses.ts";
+import { coverageOf } from "./challenge/scope.ts";
+import { withOnlyTurn } from "./challenge/trial-simulator.ts";
+import { type VersionResults, versionResults } from "./version-results.ts";
 
 export interface RunListener {
   /** Called once for each failure that takes turns with others, when its last run has ended. Its row takes time. */

@@ -1,30 +1,30 @@
 /** The result tables of a scenario as plain data. The judgement, the choices and the reports all start from them. */
 
-import type { Assumption } from "../base/assumption.js";
-import type { MetricRef, Ranking } from "../base/metrics/ranking.js";
-import type { Replication } from "../base/metrics/replication.js";
-import type { ObjectLines } from "../base/metrics/settings.js";
-import type { Problem } from "../base/problem.js";
-import type { TopologyTerms } from "../base/topology-terms.js";
-import type { ScenarioModel } from "../cluster/model/model.js";
-import { policyRankings, withTurns } from "../experiments/results/rankings.js";
-import type { CompactResult } from "../experiments/runner/experiment.js";
-import type { Verdict } from "../experiments/runner/objectives.js";
-import { failureOfRun, separateFailuresOf } from "../experiments/statistics/failure-runs.js";
-import { type ComparisonRow, type SummaryRow, summarise } from "../experiments/statistics/summary.js";
-import { type StoreTraits, storeTraitsOf } from "../outages/store-traits.js";
-import { factsUnder, type TrialFacts, trialFactsOf } from "../outages/trial-facts.js";
-import type { RecoveryTable } from "../outages/types.js";
-import { placeholdersOf } from "../scenario/compile/wait-subjects.js";
-import { clairvoyantAmong, type LenientPolicy, lenientAmong } from "../scenario/plugin-points.js";
-import { findingsUnder } from "./challenge/risk-reasons.js";
-import type { PlacementFindings } from "./challenge/risks.js";
-import type { TriedPolicy } from "./choice/loss-trials.js";
-import type { PolicyNeed } from "./choice/policies/policy-needs.js";
-import { roundsUnder, worstFailureOf } from "./choice/policies/worst-failures.js";
-import type { ObjectiveMeasurement } from "./judgement/judge.js";
-import type { Reason } from "./judgement/reasons.js";
-import { recoveryTable, worstTable } from "./judgement/recovery-table.js";
+import type { Assumption } from "../base/assumption.ts";
+import type { MetricRef, Ranking } from "../base/metrics/ranking.ts";
+import type { Replication } from "../base/metrics/replication.ts";
+import type { ObjectLines } from "../base/metrics/settings.ts";
+import type { Problem } from "../base/problem.ts";
+import type { TopologyTerms } from "../base/topology-terms.ts";
+import type { ScenarioModel } from "../cluster/model/model.ts";
+import { policyRankings, withTurns } from "../experiments/results/rankings.ts";
+import type { CompactResult } from "../experiments/runner/experiment.ts";
+import type { Verdict } from "../experiments/runner/objectives.ts";
+import { failureOfRun, separateFailuresOf } from "../experiments/statistics/failure-runs.ts";
+import { type ComparisonRow, type SummaryRow, summarise } from "../experiments/statistics/summary.ts";
+import { type StoreTraits, storeTraitsOf } from "../outages/store-traits.ts";
+import { factsUnder, type TrialFacts, trialFactsOf } from "../outages/trial-facts.ts";
+import type { RecoveryTable } from "../outages/types.ts";
+import { placeholdersOf } from "../scenario/compile/wait-subjects.ts";
+import { clairvoyantAmong, type LenientPolicy, lenientAmong } from "../scenario/plugin-points.ts";
+import { findingsUnder } from "./challenge/risk-reasons.ts";
+import type { PlacementFindings } from "./challenge/risks.ts";
+import type { TriedPolicy } from "./choice/loss-trials.ts";
+import type { PolicyNeed } from "./choice/policies/policy-needs.ts";
+import { roundsUnder, worstFailureOf } from "./choice/policies/worst-failures.ts";
+import type { ObjectiveMeasurement } from "./judgement/judge.ts";
+import type { Reason } from "./judgement/reasons.ts";
+import { recoveryTable, worstTable } from "./judgement/recovery-table.ts";
 
 /** One metric of one policy over its replications, as in summary.csv. */
 export type MetricSummary = Pick<

@@ -11,27 +11,27 @@
  */
 
 import { greatest } from "d3-array";
-import { present } from "../base/assert.js";
-import type { CauseRow } from "../base/metrics/causes.js";
-import type { InjectedFailure } from "../base/metrics/replication.js";
-import { sumOf } from "../base/units/lists.js";
-import { type Micros, SECOND } from "../base/units/time.js";
-import { coresUsed } from "../cluster/load/rules/cost.js";
-import { demandAt, peakDemand, varies } from "../cluster/load/rules/demand.js";
-import type { Model } from "../cluster/model/model.js";
-import { runningRequestCores } from "../cluster/model/pod-resources.js";
-import { runsByFailure } from "../experiments/statistics/failure-runs.js";
-import { isWorkload, subjectOf, workloadSize } from "../kube/rules/workload-kinds.js";
-import type { OutageRun } from "../outages/recovery-time.js";
-import type { LoadAnswer, LossFit, StateLoad, Survivors } from "../outages/survivor-types.js";
-import type { TrialFacts } from "../outages/trial-facts.js";
-import type { FailureOutcome } from "../outages/types.js";
-import { calibrationOf } from "../scenario/busy/calibration.js";
-import { NOTICEABLE_FRACTION_MIN, overloadPeriodsIn } from "./judgement/overload-periods.js";
-import { overloadsIn } from "./judgement/run-reasons.js";
-import type { ScenarioResults } from "./scenario-results.js";
-import { isUnlimited } from "./simplifications/busy-limit.js";
-import { failuresOf } from "./simplifications/run-queries.js";
+import { present } from "../base/assert.ts";
+import type { CauseRow } from "../base/metrics/causes.ts";
+import type { InjectedFailure } from "../base/metrics/replication.ts";
+import { sumOf } from "../base/units/lists.ts";
+import { type Micros, SECOND } from "../base/units/time.ts";
+import { coresUsed } from "../cluster/load/rules/cost.ts";
+import { demandAt, peakDemand, varies } from "../cluster/load/rules/demand.ts";
+import type { Model } from "../cluster/model/model.ts";
+import { runningRequestCores } from "../cluster/model/pod-resources.ts";
+import { runsByFailure } from "../experiments/statistics/failure-runs.ts";
+import { isWorkload, subjectOf, workloadSize } from "../kube/rules/workload-kinds.ts";
+import type { OutageRun } from "../outages/recovery-time.ts";
+import type { LoadAnswer, LossFit, StateLoad, Survivors } from "../outages/survivor-types.ts";
+import type { TrialFacts } from "../outages/trial-facts.ts";
+import type { FailureOutcome } from "../outages/types.ts";
+import { calibrationOf } from "../scenario/busy/calibration.ts";
+import { NOTICEABLE_FRACTION_MIN, overloadPeriodsIn } from "./judgement/overload-periods.ts";
+import { overloadsIn } from "./judgement/run-reasons.ts";
+import type { ScenarioResults } from "./scenario-results.ts";
+import { isUnlimited } from "./simplifications/busy-limit.ts";
+import { failuresOf } from "./simplifications/run-queries.ts";
 
 /** The answers of the placement test under one policy. */
 export interface LossFits {

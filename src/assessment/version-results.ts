@@ -1,16 +1,16 @@
 /** Puts the assessment of one version of the files, under one policy, into the form in which versions are compared. */
 
-import type { CompactRun } from "../base/metrics/replication.js";
-import type { Model } from "../cluster/model/model.js";
-import type { Version } from "../experiments/input/derived-scenario.js";
-import { resultOf, scenarioOutcome } from "../experiments/runner/experiment.js";
-import type { Verdict } from "../experiments/runner/objectives.js";
-import type { RunOutcome } from "../experiments/runner/runs.js";
-import type { RecoveryTable } from "../outages/types.js";
-import { Assessment, type JudgedChallenge } from "./assessment.js";
-import { judgePolicy } from "./judgement/judge-scenario.js";
-import { failsRequirement } from "./judgement/required-recovery.js";
-import type { ScenarioResults } from "./scenario-results.js";
+import type { CompactRun } from "../base/metrics/replication.ts";
+import type { Model } from "../cluster/model/model.ts";
+import type { Version } from "../experiments/input/derived-scenario.ts";
+import { resultOf, scenarioOutcome } from "../experiments/runner/experiment.ts";
+import type { Verdict } from "../experiments/runner/objectives.ts";
+import type { RunOutcome } from "../experiments/runner/runs.ts";
+import type { RecoveryTable } from "../outages/types.ts";
+import { Assessment, type JudgedChallenge } from "./assessment.ts";
+import { judgePolicy } from "./judgement/judge-scenario.ts";
+import { failsRequirement } from "./judgement/required-recovery.ts";
+import type { ScenarioResults } from "./scenario-results.ts";
 
 export interface VersionResults {
   readonly model: Model;

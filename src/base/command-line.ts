@@ -2,7 +2,7 @@
  * The commands that Seatrial suggests. They start with `seatrial`, so that result files and JSON are the same on every
  * machine. Only text for a terminal names the program differently, if the user's shell would not find it.
  */
-import { quoted } from "./shell-word.js";
+import { quoted } from "./shell-word.ts";
 
 export const PROGRAM = "seatrial";
 

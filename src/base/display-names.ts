@@ -9,8 +9,8 @@
  * does a name that could be an ordinary word where it stands. For example, with "搜索" for `search`, "search is down during the
  * search for fixes" becomes "搜索 is down during the search for fixes".
  */
-import { parseSubject } from "./metrics/subject.js";
-import { nameText } from "./words.js";
+import { parseSubject } from "./metrics/subject.ts";
+import { nameText } from "./words.ts";
 
 /** By subject, such as `service/shop/web`, `site/city` or `scenario/shop`. A Service's name also stands for its workload. */
 export type DisplayNames = Readonly<Record<string, string>>;

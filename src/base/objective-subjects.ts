@@ -1,7 +1,7 @@
 /** Decides which subjects an objective bounds. */
-import { parseSubject } from "./metrics/subject.js";
-import { namePattern } from "./name-pattern.js";
-import { listText, nameText } from "./words.js";
+import { parseSubject } from "./metrics/subject.ts";
+import { namePattern } from "./name-pattern.ts";
+import { listText, nameText } from "./words.ts";
 
 export interface ObjectiveSubjects {
   readonly of: string;

@@ -1,6 +1,6 @@
 /** Locates files that ship with the package. The caller may run from a bundle, from compiled modules or from source. */
 import { existsSync } from "node:fs";
-import { assert } from "./assert.js";
+import { assert } from "./assert.ts";
 
 const PACKAGE_ROOT = findPackageRoot();
 

@@ -3,8 +3,8 @@
  * standard error, the reason of a verdict and the list of what a check has not covered all derive from that value.
  * `kube/read/problems.ts` collects and formats problems.
  */
-import type { WarningKind } from "./warnings.js";
-import { listText } from "./words.js";
+import type { WarningKind } from "./warnings.ts";
+import { listText } from "./words.ts";
 
 export type Severity = "error" | "warning";
 

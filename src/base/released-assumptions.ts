@@ -5,9 +5,9 @@
  *   others, each with the keys of its condition among its own.
  * - plan.json and the dry run of an autoscaler have a phrase for each.
  */
-import { present } from "./assert.js";
-import { type Assumption, type AssumptionCondition, unconditional } from "./assumption.js";
-import { Conversion } from "./translation.js";
+import { present } from "./assert.ts";
+import { type Assumption, type AssumptionCondition, unconditional } from "./assumption.ts";
+import { Conversion } from "./translation.ts";
 
 /** Returns phrases such as "no zone is left without nodes (spec.plan.pools)". */
 export function assumptionPhrases(assumptions: readonly Assumption[]): string[] {

@@ -4,8 +4,8 @@
  * the records back into problems.
  */
 
-import { newOmission, type Omission, omissionPlace, type Problem, withoutFolder } from "./problem.js";
-import { Conversion } from "./translation.js";
+import { newOmission, type Omission, omissionPlace, type Problem, withoutFolder } from "./problem.ts";
+import { Conversion } from "./translation.ts";
 
 /** These decide what happens to a problem, and are not part of the output. */
 const INTERNAL_KEYS: ReadonlySet<string> = new Set<keyof Problem>([

@@ -1,5 +1,5 @@
 /** Aligned text tables. */
-import { alignedLeft, alignedRight, widestOf } from "./text-width.js";
+import { alignedLeft, alignedRight, widestOf } from "./text-width.ts";
 
 type Row = readonly string[];
 

@@ -1,6 +1,6 @@
 /** Measures and pads text in the columns of a terminal, as it will be displayed. A Chinese character takes two. */
 import { eastAsianWidth } from "get-east-asian-width";
-import { displayed } from "./display-names.js";
+import { displayed } from "./display-names.ts";
 
 const ASCII = /^\p{ASCII}*$/u;
 /** Accents and joiners are drawn in the column of another character. */

@@ -5,9 +5,9 @@
  * read. Each known name is therefore matched with either spelling for each of its parts. With "张江" for the centre `dc-1`,
  * "centre 张江 lost" is `centre dc-1 lost`, and "张江/nodes" is `dc-1/nodes`. Only the Kubernetes name is passed on.
  */
-import { anyOf, type DisplayNames, displayed, displayNameOf, withDisplayNames } from "./display-names.js";
-import { parseSubject, qualifiedName } from "./metrics/subject.js";
-import { closestOf } from "./spelling.js";
+import { anyOf, type DisplayNames, displayed, displayNameOf, withDisplayNames } from "./display-names.ts";
+import { parseSubject, qualifiedName } from "./metrics/subject.ts";
+import { closestOf } from "./spelling.ts";
 
 /** A text that stands for no known name, or for several, is returned as it is, so that the caller refuses it. */
 export function knownName(typed: string, known: Iterable<string>, names: DisplayNames | undefined): string {

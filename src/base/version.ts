@@ -1,7 +1,7 @@
 /** The package's version, from its own package.json. */
 import { readFileSync } from "node:fs";
-import { assert } from "./assert.js";
-import { packageFile } from "./package-files.js";
+import { assert } from "./assert.ts";
+import { packageFile } from "./package-files.ts";
 
 export const VERSION: string = readVersion();
 

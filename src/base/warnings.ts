@@ -13,7 +13,7 @@
  * docs/reference/simplifications.md lists the rows.
  */
 
-import type { SimplificationName } from "./simplification-names.js";
+import type { SimplificationName } from "./simplification-names.ts";
 
 export type WarningRow = {
   /** For the manual: what the warning is about. */

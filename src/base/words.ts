@@ -1,7 +1,7 @@
 /** Formats numbers and names for use in sentences. */
 
-import type { BudgetLimit } from "./metrics/cause-facts.js";
-import { isOneCluster, isPlacedStore, parseSubject, qualifiedName } from "./metrics/subject.js";
+import type { BudgetLimit } from "./metrics/cause-facts.ts";
+import { isOneCluster, isPlacedStore, parseSubject, qualifiedName } from "./metrics/subject.ts";
 
 /** The number of nines of an availability: 0.999 has 3, and 0.9995 has 3.3. */
 export function ninesText(availability: number): string {

@@ -1,14 +1,14 @@
 /** Connects `assess` to a plan: its journal, its progress, and the way in which it stops. Every search for node counts uses it. */
 
-import { assess } from "../assessment/assess.js";
-import type { Assessment } from "../assessment/assessment.js";
-import { type RunsToSimulate, wholeRun } from "../assessment/own-runs.js";
-import { assert } from "../base/assert.js";
-import type { Replication } from "../base/metrics/replication.js";
-import type { Version } from "../experiments/input/derived-scenario.js";
-import { type ExperimentResult, resultOf, scenarioOutcome } from "../experiments/runner/experiment.js";
-import type { PlanJournal } from "./plan-journal.js";
-import { isAborted, measuresResponseTimes, type PlanHooks, PlanStopped, poolOf } from "./plan-options.js";
+import { assess } from "../assessment/assess.ts";
+import type { Assessment } from "../assessment/assessment.ts";
+import { type RunsToSimulate, wholeRun } from "../assessment/own-runs.ts";
+import { assert } from "../base/assert.ts";
+import type { Replication } from "../base/metrics/replication.ts";
+import type { Version } from "../experiments/input/derived-scenario.ts";
+import { type ExperimentResult, resultOf, scenarioOutcome } from "../experiments/runner/experiment.ts";
+import type { PlanJournal } from "./plan-journal.ts";
+import { isAborted, measuresResponseTimes, type PlanHooks, PlanStopped, poolOf } from "./plan-options.ts";
 
 export interface RunBatch extends Pick<RunsToSimulate<Replication>, "until" | "repeatCommand"> {
   readonly execution: PlanHooks;

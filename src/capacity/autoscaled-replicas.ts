@@ -2,14 +2,14 @@
  * Finds how many pods the workloads with a HorizontalPodAutoscaler run today, at the peak of the traffic. Their manifests
  * often leave out `replicas`, and then show only minReplicas. Measured pods and the CPU cost of the requests say more.
  */
-import { StatedDay } from "../assessment/states/day.js";
-import { autoscaledWorkloads, podsWanted, toleranceOf } from "../assessment/states/replicas.js";
-import { quantileSorted } from "../base/metrics/quantiles.js";
-import type { Model } from "../cluster/model/model.js";
-import type { PodUsage } from "../kube/read/usage.js";
-import { keyOf } from "../kube/rules/snapshot/controllers.js";
-import { subjectOf } from "../kube/rules/workload-kinds.js";
-import { usageByWorkload } from "./measured-use.js";
+import { StatedDay } from "../assessment/states/day.ts";
+import { autoscaledWorkloads, podsWanted, toleranceOf } from "../assessment/states/replicas.ts";
+import { quantileSorted } from "../base/metrics/quantiles.ts";
+import type { Model } from "../cluster/model/model.ts";
+import type { PodUsage } from "../kube/read/usage.ts";
+import { keyOf } from "../kube/rules/snapshot/controllers.ts";
+import { subjectOf } from "../kube/rules/workload-kinds.ts";
+import { usageByWorkload } from "./measured-use.ts";
 
 export interface ReplicasToday {
   readonly replicas: number;

@@ -3,7 +3,7 @@
  * if a larger count is never worse, so the search also probes a few other counts and reports any that
  * contradict this.
  */
-import { assert } from "../base/assert.js";
+import { assert } from "../base/assert.ts";
 
 /** Whether a node count meets the objectives. `detail` gives the measured values as text. */
 export interface CountCheck {

@@ -1,16 +1,16 @@
 /** Finds what the last nodes of a plan are for: the pods that stay Pending on one node fewer, and their constraints. */
-import type { ReasonCode } from "../base/metrics/pending-reasons.js";
-import { topControllers } from "../kube/rules/snapshot/workloads.js";
-import { subjectOf, workloadKindOfSubject } from "../kube/rules/workload-kinds.js";
-import { podKey } from "../placement/cluster.js";
-import type { Counts } from "../placement/pools/counts.js";
-import type { DemandClass } from "../placement/pools/demand.js";
-import type { PendingPod } from "../placement/pools/pending-pods.js";
-import type { PlanCluster } from "../placement/pools/plan-cluster.js";
-import { constraintOf } from "../report/phrases/constraints.js";
-import { poolsFrom } from "./months/schedule.js";
-import type { Planner } from "./plan.js";
-import { groupsOf } from "./search/space.js";
+import type { ReasonCode } from "../base/metrics/pending-reasons.ts";
+import { topControllers } from "../kube/rules/snapshot/workloads.ts";
+import { subjectOf, workloadKindOfSubject } from "../kube/rules/workload-kinds.ts";
+import { podKey } from "../placement/cluster.ts";
+import type { Counts } from "../placement/pools/counts.ts";
+import type { DemandClass } from "../placement/pools/demand.ts";
+import type { PendingPod } from "../placement/pools/pending-pods.ts";
+import type { PlanCluster } from "../placement/pools/plan-cluster.ts";
+import { constraintOf } from "../report/phrases/constraints.ts";
+import { poolsFrom } from "./months/schedule.ts";
+import type { Planner } from "./plan.ts";
+import { groupsOf } from "./search/space.ts";
 
 export interface Blocker {
   /** The workload, such as `deployment/shop/web`. */

@@ -1,9 +1,9 @@
 /** Finds the admission webhook that keeps lost pods from being replaced, and whether more nodes could change that. */
-import type { Replication } from "../base/metrics/replication.js";
-import type { KubernetesObject } from "../kube/api/objects.js";
-import { ownersOf, PodIndex } from "../kube/rules/pod-index.js";
-import { podWebhooks } from "../kube/rules/pod-webhooks.js";
-import { subjectOf } from "../kube/rules/workload-kinds.js";
+import type { Replication } from "../base/metrics/replication.ts";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import { ownersOf, PodIndex } from "../kube/rules/pod-index.ts";
+import { podWebhooks } from "../kube/rules/pod-webhooks.ts";
+import { subjectOf } from "../kube/rules/workload-kinds.ts";
 
 export interface BlockingWebhook {
   readonly name: string;

@@ -2,14 +2,14 @@
  * Finds the workloads whose replicas cannot serve a plan's traffic on any number of nodes. Sums choose the suspects, and
  * simulations on ample nodes decide.
  */
-import { qualifiedName } from "../base/metrics/subject.js";
-import { counted } from "../base/text-table.js";
-import { listText } from "../base/words.js";
-import { capacityOf } from "../cluster/load/rules/cost.js";
-import type { Model } from "../cluster/model/model.js";
-import { runningRequestCores } from "../cluster/model/pod-resources.js";
-import { requestRates } from "../cluster/model/request-rates.js";
-import { isScalable, scaleTargetOf } from "../kube/rules/workload-kinds.js";
+import { qualifiedName } from "../base/metrics/subject.ts";
+import { counted } from "../base/text-table.ts";
+import { listText } from "../base/words.ts";
+import { capacityOf } from "../cluster/load/rules/cost.ts";
+import type { Model } from "../cluster/model/model.ts";
+import { runningRequestCores } from "../cluster/model/pod-resources.ts";
+import { requestRates } from "../cluster/model/request-rates.ts";
+import { isScalable, scaleTargetOf } from "../kube/rules/workload-kinds.ts";
 
 export interface ReplicaBottleneck {
   readonly of: string;

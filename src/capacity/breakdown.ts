@@ -11,16 +11,16 @@
  * The steps keep the plan's mix of node types. If some pods need a rare type, the step for fragmentation or placement
  * rules is too large, and the later ones too small.
  */
-import { smallestBetween, smallestByDoubling } from "../base/units/bisect.js";
-import type { Counts } from "../placement/pools/counts.js";
-import type { PlanCluster } from "../placement/pools/plan-cluster.js";
-import { constraintsOf } from "../report/phrases/constraints.js";
-import { capacityOf, type NodeSet, poolsOfClass, separateSets, totalRequests } from "./node-sets.js";
-import { Planner } from "./plan.js";
-import type { PlanPool } from "./pools.js";
-import { nodesForDearest, type RuleCosts } from "./rule-costs.js";
-import { withoutAnyRules } from "./rules.js";
-import { isMet, pointOf } from "./search/space.js";
+import { smallestBetween, smallestByDoubling } from "../base/units/bisect.ts";
+import type { Counts } from "../placement/pools/counts.ts";
+import type { PlanCluster } from "../placement/pools/plan-cluster.ts";
+import { constraintsOf } from "../report/phrases/constraints.ts";
+import { capacityOf, type NodeSet, poolsOfClass, separateSets, totalRequests } from "./node-sets.ts";
+import { Planner } from "./plan.ts";
+import type { PlanPool } from "./pools.ts";
+import { nodesForDearest, type RuleCosts } from "./rule-costs.ts";
+import { withoutAnyRules } from "./rules.ts";
+import { isMet, pointOf } from "./search/space.ts";
 
 /** `lossPacking` is what a loss needs beyond replacing the lost capacity, and `rest` what placement does not need. */
 export type StepName =

@@ -1,8 +1,8 @@
 /** Finds the undecided objectives of one node count. */
 
-import type { Undecided } from "../assessment/judgement/certainty.js";
-import type { Verdict } from "../experiments/runner/objectives.js";
-import type { CountEvaluation, SinglePoolPlan } from "./single-pool.js";
+import type { Undecided } from "../assessment/judgement/certainty.ts";
+import type { Verdict } from "../experiments/runner/objectives.ts";
+import type { CountEvaluation, SinglePoolPlan } from "./single-pool.ts";
 
 /**
  * Returns the objectives whose result more runs could reverse, as far as that would reverse the result of the count.

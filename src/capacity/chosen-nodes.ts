@@ -1,18 +1,18 @@
 /** Writes the `planned.yaml` of a plan for several pools, and challenges its placements. */
 
-import { placementOf, type RiskPlacement } from "../assessment/challenge/risks.js";
-import { isRefuted } from "../assessment/plan/refutation.js";
-import { present } from "../base/assert.js";
-import type { Model } from "../cluster/model/model.js";
-import { challengeContextIn, monthlyRisks } from "./months/month-risks.js";
-import type { MonthlyPlan } from "./months/plan-months.js";
-import type { Timeline } from "./months/timeline.js";
-import type { MultiPoolPlan, MultiPoolReport } from "./multi-pool-report.js";
-import { isAborted, PlanStopped } from "./plan-options.js";
-import { type PlannedCounts, type PlannedFile, type PlanPromise, plannedPools } from "./planned.js";
-import { challengePools } from "./pool-risks.js";
-import { type ChallengeContext, type PlanRisks, refutingRisks } from "./risks.js";
-import type { PlanSetup } from "./setup.js";
+import { placementOf, type RiskPlacement } from "../assessment/challenge/risks.ts";
+import { isRefuted } from "../assessment/plan/refutation.ts";
+import { present } from "../base/assert.ts";
+import type { Model } from "../cluster/model/model.ts";
+import { challengeContextIn, monthlyRisks } from "./months/month-risks.ts";
+import type { MonthlyPlan } from "./months/plan-months.ts";
+import type { Timeline } from "./months/timeline.ts";
+import type { MultiPoolPlan, MultiPoolReport } from "./multi-pool-report.ts";
+import { isAborted, PlanStopped } from "./plan-options.ts";
+import { type PlannedCounts, type PlannedFile, type PlanPromise, plannedPools } from "./planned.ts";
+import { challengePools } from "./pool-risks.ts";
+import { type ChallengeContext, type PlanRisks, refutingRisks } from "./risks.ts";
+import type { PlanSetup } from "./setup.ts";
 
 export interface ChosenNodes {
   readonly promise: PlanSetup & PlanPromise;

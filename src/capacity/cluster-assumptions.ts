@@ -1,11 +1,11 @@
 /** States what a plan for several clusters relies on, and what it leaves out. */
-import { type Assumption, assumed } from "../base/assumption.js";
-import { selectorsText } from "../base/failures/failure-selectors.js";
-import { listText } from "../base/words.js";
-import { lossThatTests, SURVIVALS } from "../outages/survivals.js";
-import { selectorsOf } from "../scenario/objectives.js";
-import type { PlanSetup } from "./setup.js";
-import type { Proof } from "./verifier.js";
+import { type Assumption, assumed } from "../base/assumption.ts";
+import { selectorsText } from "../base/failures/failure-selectors.ts";
+import { listText } from "../base/words.ts";
+import { lossThatTests, SURVIVALS } from "../outages/survivals.ts";
+import { selectorsOf } from "../scenario/objectives.ts";
+import type { PlanSetup } from "./setup.ts";
+import type { Proof } from "./verifier.ts";
 
 export function clusterAssumptions(setup: PlanSetup, proofs: readonly Proof[]): Assumption[] {
   const { model, cluster } = setup;

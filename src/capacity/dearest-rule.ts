@@ -6,20 +6,20 @@
  * grows from 3 to 12 nodes and later to 15, and without the rule it grows to 6 in the later month. The first order then has 9
  * nodes for the rule, and the second has none.
  */
-import { present } from "../base/assert.js";
-import type { NodeOrder } from "./months/orders.js";
-import type { MonthlyPlan } from "./months/plan-months.js";
-import type { SupplyPool } from "./months/procurement.js";
-import { cheapestSchedule, type MonthStep } from "./months/schedule.js";
-import { countsBy, leftOfToday, minimumOf } from "./months/supply.js";
-import { Timeline } from "./months/timeline.js";
-import type { MultiPoolReport } from "./multi-pool-report.js";
-import type { Planner } from "./plan.js";
-import { totalsOfMonths } from "./plan-totals.js";
-import { workersIn } from "./pools.js";
-import type { RemovableRules } from "./removable-rules.js";
-import { nodesForDearest, plannerWithout, ruleCostsOf } from "./rule-costs.js";
-import type { PlanSetup } from "./setup.js";
+import { present } from "../base/assert.ts";
+import type { NodeOrder } from "./months/orders.ts";
+import type { MonthlyPlan } from "./months/plan-months.ts";
+import type { SupplyPool } from "./months/procurement.ts";
+import { cheapestSchedule, type MonthStep } from "./months/schedule.ts";
+import { countsBy, leftOfToday, minimumOf } from "./months/supply.ts";
+import { Timeline } from "./months/timeline.ts";
+import type { MultiPoolReport } from "./multi-pool-report.ts";
+import type { Planner } from "./plan.ts";
+import { totalsOfMonths } from "./plan-totals.ts";
+import { workersIn } from "./pools.ts";
+import type { RemovableRules } from "./removable-rules.ts";
+import { nodesForDearest, plannerWithout, ruleCostsOf } from "./rule-costs.ts";
+import type { PlanSetup } from "./setup.ts";
 
 interface PlanWithRules {
   readonly setup: PlanSetup;

@@ -1,13 +1,13 @@
 /** Says why a simulation met or missed the objectives, in a text whose length does not grow with the cluster. */
 
-import { qualifiedName } from "../base/metrics/subject.js";
-import { counted } from "../base/text-table.js";
-import { placeText, type TopologyTerms, termFor } from "../base/topology-terms.js";
-import { listText } from "../base/words.js";
-import { placeOfLoss } from "../outages/survivals.js";
-import type { Gathering } from "../placement/pools/gathering.js";
-import type { MustKeep } from "../placement/pools/replica-rules.js";
-import type { BlockingWebhook } from "./blocking-webhook.js";
+import { qualifiedName } from "../base/metrics/subject.ts";
+import { counted } from "../base/text-table.ts";
+import { placeText, type TopologyTerms, termFor } from "../base/topology-terms.ts";
+import { listText } from "../base/words.ts";
+import { placeOfLoss } from "../outages/survivals.ts";
+import type { Gathering } from "../placement/pools/gathering.ts";
+import type { MustKeep } from "../placement/pools/replica-rules.ts";
+import type { BlockingWebhook } from "./blocking-webhook.ts";
 
 const DETAILS_MAX = 3;
 

@@ -4,21 +4,21 @@
  * lets the evicted replica of a StatefulSet wait for its node. If that saves nothing, the alternative is to reserve no
  * capacity for a drain.
  */
-import { present } from "../base/assert.js";
-import { smallestBetween } from "../base/units/bisect.js";
-import type { Counts } from "../placement/pools/counts.js";
-import type { PlanClusterOptions } from "../placement/pools/plan-cluster.js";
-import { type NodeBreakdown, orderOf } from "./breakdown.js";
-import { withDrainOrders } from "./months/orders.js";
-import type { SupplyPool } from "./months/procurement.js";
-import type { MonthStep } from "./months/schedule.js";
-import { canArrive, countsBy, heldAfter, isOwned, leftOfToday, minimumOf } from "./months/supply.js";
-import type { Timeline } from "./months/timeline.js";
-import type { MultiPoolReport } from "./multi-pool-report.js";
-import { poolsOfClass } from "./node-sets.js";
-import { Planner } from "./plan.js";
-import { type PlanTotals, totalsOfMonths, totalsOfToday } from "./plan-totals.js";
-import type { PlanSetup } from "./setup.js";
+import { present } from "../base/assert.ts";
+import { smallestBetween } from "../base/units/bisect.ts";
+import type { Counts } from "../placement/pools/counts.ts";
+import type { PlanClusterOptions } from "../placement/pools/plan-cluster.ts";
+import { type NodeBreakdown, orderOf } from "./breakdown.ts";
+import { withDrainOrders } from "./months/orders.ts";
+import type { SupplyPool } from "./months/procurement.ts";
+import type { MonthStep } from "./months/schedule.ts";
+import { canArrive, countsBy, heldAfter, isOwned, leftOfToday, minimumOf } from "./months/supply.ts";
+import type { Timeline } from "./months/timeline.ts";
+import type { MultiPoolReport } from "./multi-pool-report.ts";
+import { poolsOfClass } from "./node-sets.ts";
+import { Planner } from "./plan.ts";
+import { type PlanTotals, totalsOfMonths, totalsOfToday } from "./plan-totals.ts";
+import type { PlanSetup } from "./setup.ts";
 
 export interface DrainSaving {
   /** The `spec.plan.allowPendingIfEvicted` of the alternative. If it is empty, the alternative has no drain. */

@@ -1,14 +1,14 @@
 /** Finds the zones that a plan treats alike, and says why a plan gives zones different numbers of nodes. */
 
-import type { ReasonCode } from "../base/metrics/pending-reasons.js";
-import { type Counts, centreOfPool } from "../placement/pools/counts.js";
-import type { FitResult } from "../placement/pools/plan-cluster.js";
-import { LABEL_REGION, LABEL_ZONE } from "../topology/topology.js";
-import type { Timeline } from "./months/timeline.js";
-import type { MultiPoolReport } from "./multi-pool-report.js";
-import { separateSets } from "./node-sets.js";
-import type { Planner } from "./plan.js";
-import type { BoundInput } from "./requirements.js";
+import type { ReasonCode } from "../base/metrics/pending-reasons.ts";
+import { type Counts, centreOfPool } from "../placement/pools/counts.ts";
+import type { FitResult } from "../placement/pools/plan-cluster.ts";
+import { LABEL_REGION, LABEL_ZONE } from "../topology/topology.ts";
+import type { Timeline } from "./months/timeline.ts";
+import type { MultiPoolReport } from "./multi-pool-report.ts";
+import { separateSets } from "./node-sets.ts";
+import type { Planner } from "./plan.ts";
+import type { BoundInput } from "./requirements.ts";
 import {
   balanced,
   countsOf,
@@ -17,7 +17,7 @@ import {
   isMet,
   pointOf,
   type SearchPool,
-} from "./search/space.js";
+} from "./search/space.ts";
 
 /** Zones are equal for some pods if those may use the same kinds of node in each, and the losses affect each alike. */
 export function equalZonesOf({

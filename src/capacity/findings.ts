@@ -1,20 +1,20 @@
 /** Reads from the runs of one loss what the search needs: which pods lack a node, why, and where the others are. */
 
-import type { Assessment } from "../assessment/assessment.js";
-import type { JudgedHarm } from "../assessment/judgement/harms.js";
-import { judgeLoss } from "../assessment/plan/loss.js";
-import type { TriedLoss } from "../assessment/plan/trials.js";
-import type { PodRow, Replication } from "../base/metrics/replication.js";
-import { parseNamespacedName } from "../base/metrics/subject.js";
-import { sortTexts } from "../base/units/lists.js";
-import type { Model } from "../cluster/model/model.js";
-import { scaleTargetOf } from "../kube/rules/workload-kinds.js";
-import { abandonedClustersIn, lostClustersIn } from "../outages/lost-clusters.js";
-import type { PodLayout } from "../placement/sampling/placer.js";
-import { harmText } from "../report/phrases/harms.js";
-import { blockingWebhook } from "./blocking-webhook.js";
-import { objectivesText, webhookText } from "./detail-text.js";
-import { bindingOfRuns } from "./pending.js";
+import type { Assessment } from "../assessment/assessment.ts";
+import type { JudgedHarm } from "../assessment/judgement/harms.ts";
+import { judgeLoss } from "../assessment/plan/loss.ts";
+import type { TriedLoss } from "../assessment/plan/trials.ts";
+import type { PodRow, Replication } from "../base/metrics/replication.ts";
+import { parseNamespacedName } from "../base/metrics/subject.ts";
+import { sortTexts } from "../base/units/lists.ts";
+import type { Model } from "../cluster/model/model.ts";
+import { scaleTargetOf } from "../kube/rules/workload-kinds.ts";
+import { abandonedClustersIn, lostClustersIn } from "../outages/lost-clusters.ts";
+import type { PodLayout } from "../placement/sampling/placer.ts";
+import { harmText } from "../report/phrases/harms.ts";
+import { blockingWebhook } from "./blocking-webhook.ts";
+import { objectivesText, webhookText } from "./detail-text.ts";
+import { bindingOfRuns } from "./pending.ts";
 
 export interface LossFindings extends TriedLoss {
   /** The Deployments and ReplicaSets with lost pods for which no replacement was created. */

@@ -1,11 +1,11 @@
 /** Sums the capacity that a loss leaves, in order to find the worst drain for it and the headroom after both. */
-import { sumOf } from "../base/units/lists.js";
-import type { NamedLoss } from "../outages/survivals.js";
-import type { Counts } from "../placement/pools/counts.js";
-import type { Demand } from "../placement/pools/demand.js";
-import { isWorker } from "../placement/pools/drains.js";
-import type { PlanCluster } from "../placement/pools/plan-cluster.js";
-import { confinedTo, poolsOfClass, separateSets, totalRequests } from "./node-sets.js";
+import { sumOf } from "../base/units/lists.ts";
+import type { NamedLoss } from "../outages/survivals.ts";
+import type { Counts } from "../placement/pools/counts.ts";
+import type { Demand } from "../placement/pools/demand.ts";
+import { isWorker } from "../placement/pools/drains.ts";
+import type { PlanCluster } from "../placement/pools/plan-cluster.ts";
+import { confinedTo, poolsOfClass, separateSets, totalRequests } from "./node-sets.ts";
 
 /** The resource of which a loss and a drain leave least. */
 export interface PlanHeadroom {

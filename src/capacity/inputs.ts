@@ -1,12 +1,12 @@
 /** What a plan was made from. The report lists it, so that a printed copy can be checked without the files. */
 import { basename } from "node:path";
-import { parseQuantity } from "../base/units/quantity.js";
-import type { OpenedScenario } from "../experiments/input/open-scenario.js";
-import type { Counts } from "../placement/pools/counts.js";
-import { withMachineType } from "../scenario/compile/machines.js";
-import type { PlanOptions } from "./plan-options.js";
-import { poolsOf } from "./pools.js";
-import { withCounts } from "./variant.js";
+import { parseQuantity } from "../base/units/quantity.ts";
+import type { OpenedScenario } from "../experiments/input/open-scenario.ts";
+import type { Counts } from "../placement/pools/counts.ts";
+import { withMachineType } from "../scenario/compile/machines.ts";
+import type { PlanOptions } from "./plan-options.ts";
+import { poolsOf } from "./pools.ts";
+import { withCounts } from "./variant.ts";
 
 export interface PlanInputs {
   /** They have no folders, so that the report is the same on every machine. */

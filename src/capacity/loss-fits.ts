@@ -8,30 +8,30 @@
  * The answer depends only on the files. A shard stores it for `seatrial merge`.
  */
 
-import { overlapping, turnsOf } from "../assessment/challenge/failure-runs.js";
-import type { LossFits } from "../assessment/survivors.js";
-import { present } from "../base/assert.js";
-import { hasTrait } from "../base/failures/failure-kinds.js";
-import { isStep } from "../base/step-kinds.js";
-import { sortTexts } from "../base/units/lists.js";
-import { nodeNamesOf } from "../cluster/failures/failure-targets.js";
-import { varies } from "../cluster/load/rules/demand.js";
-import type { FailureModel } from "../cluster/model/failures.js";
-import { failuresWith } from "../cluster/model/failures.js";
-import type { Model, ScenarioModel } from "../cluster/model/model.js";
-import { modelForPolicy } from "../cluster/under-policy.js";
-import type { FollowUpOptions } from "../experiments/execution/kind.js";
-import { topControllers } from "../kube/rules/snapshot/workloads.js";
-import { subjectOf } from "../kube/rules/workload-kinds.js";
-import type { NamedLoss } from "../outages/survivals.js";
-import type { LossFit } from "../outages/survivor-types.js";
-import { podKey } from "../placement/cluster.js";
-import type { PendingPod } from "../placement/pools/pending-pods.js";
-import { PlanCluster } from "../placement/pools/plan-cluster.js";
-import type { ScenarioSpec } from "../scenario/schema/scenario.js";
-import { replicasToday } from "./autoscaled-replicas.js";
-import { allowedPending } from "./plan-requirements.js";
-import { sizingOf } from "./sizing.js";
+import { overlapping, turnsOf } from "../assessment/challenge/failure-runs.ts";
+import type { LossFits } from "../assessment/survivors.ts";
+import { present } from "../base/assert.ts";
+import { hasTrait } from "../base/failures/failure-kinds.ts";
+import { isStep } from "../base/step-kinds.ts";
+import { sortTexts } from "../base/units/lists.ts";
+import { nodeNamesOf } from "../cluster/failures/failure-targets.ts";
+import { varies } from "../cluster/load/rules/demand.ts";
+import type { FailureModel } from "../cluster/model/failures.ts";
+import { failuresWith } from "../cluster/model/failures.ts";
+import type { Model, ScenarioModel } from "../cluster/model/model.ts";
+import { modelForPolicy } from "../cluster/under-policy.ts";
+import type { FollowUpOptions } from "../experiments/execution/kind.ts";
+import { topControllers } from "../kube/rules/snapshot/workloads.ts";
+import { subjectOf } from "../kube/rules/workload-kinds.ts";
+import type { NamedLoss } from "../outages/survivals.ts";
+import type { LossFit } from "../outages/survivor-types.ts";
+import { podKey } from "../placement/cluster.ts";
+import type { PendingPod } from "../placement/pools/pending-pods.ts";
+import { PlanCluster } from "../placement/pools/plan-cluster.ts";
+import type { ScenarioSpec } from "../scenario/schema/scenario.ts";
+import { replicasToday } from "./autoscaled-replicas.ts";
+import { allowedPending } from "./plan-requirements.ts";
+import { sizingOf } from "./sizing.ts";
 
 /**
  * Tests each loss of a centre or site under the first policy. Returns undefined if the test cannot describe the cluster, or was

@@ -4,32 +4,32 @@
  */
 
 import { join } from "node:path";
-import type { LossCase, LossTrials, TrialLoss, TriedNodes } from "../assessment/plan/trials.js";
-import { present } from "../base/assert.js";
-import { commandLine } from "../base/command-line.js";
-import type { Replication } from "../base/metrics/replication.js";
-import type { Model } from "../cluster/model/model.js";
-import { BadInput } from "../experiments/input/bad-input.js";
-import type { OpenedScenario, ValidatedScenario } from "../experiments/input/open-scenario.js";
-import { scenarioText } from "../experiments/input/scenario-file.js";
-import { compileWithFailures } from "../outages/compile-failures.js";
-import { lossName } from "../outages/survivals.js";
-import type { Counts } from "../placement/pools/counts.js";
-import type { PlanCluster } from "../placement/pools/plan-cluster.js";
-import type { PinnedShortage } from "../placement/pools/shortage.js";
-import { assessCounts } from "./assess-counts.js";
-import { findingsOf, type LossFindings } from "./findings.js";
-import type { PlanFolder } from "./plan-folder.js";
-import type { PlanJournal } from "./plan-journal.js";
-import type { PlanHooks, PlanOptions } from "./plan-options.js";
-import { trialRequirements } from "./plan-requirements.js";
-import { type PlanPromise, promisedScenario } from "./planned.js";
-import { placeOf } from "./planned-drains.js";
-import { countsText } from "./search/space.js";
-import type { PlanSetup } from "./setup.js";
-import { withShortage } from "./shortage-scenario.js";
-import { sizingOf } from "./sizing.js";
-import { lossUs, withScenario } from "./variant.js";
+import type { LossCase, LossTrials, TrialLoss, TriedNodes } from "../assessment/plan/trials.ts";
+import { present } from "../base/assert.ts";
+import { commandLine } from "../base/command-line.ts";
+import type { Replication } from "../base/metrics/replication.ts";
+import type { Model } from "../cluster/model/model.ts";
+import { BadInput } from "../experiments/input/bad-input.ts";
+import type { OpenedScenario, ValidatedScenario } from "../experiments/input/open-scenario.ts";
+import { scenarioText } from "../experiments/input/scenario-file.ts";
+import { compileWithFailures } from "../outages/compile-failures.ts";
+import { lossName } from "../outages/survivals.ts";
+import type { Counts } from "../placement/pools/counts.ts";
+import type { PlanCluster } from "../placement/pools/plan-cluster.ts";
+import type { PinnedShortage } from "../placement/pools/shortage.ts";
+import { assessCounts } from "./assess-counts.ts";
+import { findingsOf, type LossFindings } from "./findings.ts";
+import type { PlanFolder } from "./plan-folder.ts";
+import type { PlanJournal } from "./plan-journal.ts";
+import type { PlanHooks, PlanOptions } from "./plan-options.ts";
+import { trialRequirements } from "./plan-requirements.ts";
+import { type PlanPromise, promisedScenario } from "./planned.ts";
+import { placeOf } from "./planned-drains.ts";
+import { countsText } from "./search/space.ts";
+import type { PlanSetup } from "./setup.ts";
+import { withShortage } from "./shortage-scenario.ts";
+import { sizingOf } from "./sizing.ts";
+import { lossUs, withScenario } from "./variant.ts";
 
 export interface SimulatorSetup extends Omit<PlanPromise, "cluster">, Pick<PlanSetup, "policy"> {
   readonly folder: PlanFolder;
@@ -86,7 +86,7 @@ export class LossSimulator implements LossTrials<LossFindings> {
       const machineCount = Math.max(MACHINE_SHARES, model.failures.length);
       const machineRounds = Math.ceil((wantedReplications * MACHINE_SHARES) / machineCount);
       // This module loads the simulator, which the main thread otherwise does not need.
-      const { failuresToTry } = await import("../outages/each-failure.js");
+      const { failuresToTry } = await import("../outages/each-failure.ts");
       const { occurrence } = model.failures[0] ?? {};
       const [atUs = lossUs(model)] = occurrence?.kind === "at" ? occurrence.timesUs : [];
       const options = { atUs, rounds: machineRounds, survive };

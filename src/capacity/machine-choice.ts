@@ -1,25 +1,25 @@
 /** Lets a plan choose among machine types, by adding an empty pool of each type next to each pool that it sizes. */
-import { namePattern } from "../base/name-pattern.js";
-import type { InputMessage } from "../base/problem.js";
-import { closestOf } from "../base/spelling.js";
-import { formatQuantity, parseQuantity, type Quantity, wholeValue } from "../base/units/quantity.js";
-import { BadInput } from "../experiments/input/bad-input.js";
-import type { OpenedScenario } from "../experiments/input/open-scenario.js";
-import { pricesAndWarnings } from "../experiments/input/price-file.js";
-import { allocatableOf } from "../kube/machines/allocatable.js";
-import { type MachineType, machineType, machineTypes } from "../kube/machines/catalogue.js";
-import { CURRENCY, CURRENCY_EXPECTED, commonCurrency } from "../kube/machines/currencies.js";
-import { podLimitAfterChange } from "../kube/machines/pod-limit.js";
-import type { PriceList } from "../kube/machines/prices.js";
-import { priceOfPool, typeOfPool, withMachineType } from "../scenario/compile/machines.js";
-import { pathBeside } from "../scenario/paths.js";
-import { statedOwnership } from "../scenario/procurement.js";
-import type { PoolProcurement } from "../scenario/schema/procurement.js";
-import type { Scenario } from "../scenario/schema/scenario.js";
-import type { NodePoolInput } from "../scenario/schema/topology.js";
-import { LABEL_POOL } from "../topology/topology.js";
-import type { PlanOptions } from "./plan-options.js";
-import { type PlanPool, poolsOf } from "./pools.js";
+import { namePattern } from "../base/name-pattern.ts";
+import type { InputMessage } from "../base/problem.ts";
+import { closestOf } from "../base/spelling.ts";
+import { formatQuantity, parseQuantity, type Quantity, wholeValue } from "../base/units/quantity.ts";
+import { BadInput } from "../experiments/input/bad-input.ts";
+import type { OpenedScenario } from "../experiments/input/open-scenario.ts";
+import { pricesAndWarnings } from "../experiments/input/price-file.ts";
+import { allocatableOf } from "../kube/machines/allocatable.ts";
+import { type MachineType, machineType, machineTypes } from "../kube/machines/catalogue.ts";
+import { CURRENCY, CURRENCY_EXPECTED, commonCurrency } from "../kube/machines/currencies.ts";
+import { podLimitAfterChange } from "../kube/machines/pod-limit.ts";
+import type { PriceList } from "../kube/machines/prices.ts";
+import { priceOfPool, typeOfPool, withMachineType } from "../scenario/compile/machines.ts";
+import { pathBeside } from "../scenario/paths.ts";
+import { statedOwnership } from "../scenario/procurement.ts";
+import type { PoolProcurement } from "../scenario/schema/procurement.ts";
+import type { Scenario } from "../scenario/schema/scenario.ts";
+import type { NodePoolInput } from "../scenario/schema/topology.ts";
+import { LABEL_POOL } from "../topology/topology.ts";
+import type { PlanOptions } from "./plan-options.ts";
+import { type PlanPool, poolsOf } from "./pools.ts";
 
 /** The integer program and the table of types both grow with this number. */
 const TYPES_MAX = 60;

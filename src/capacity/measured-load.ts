@@ -1,21 +1,21 @@
 /** Takes `busy` from the measurements of `--usage`, or warns where `workload.load` contradicts them. */
 
-import { percentText } from "../base/metrics/metric-text.js";
-import { sumOf } from "../base/units/lists.js";
-import { listText, nameText } from "../base/words.js";
-import type { Model } from "../cluster/model/model.js";
-import { runningRequestCores } from "../cluster/model/pod-resources.js";
-import { BadInput } from "../experiments/input/bad-input.js";
-import { compileOpened, type OpenedScenario } from "../experiments/input/open-scenario.js";
-import { Problems } from "../kube/read/problems.js";
-import type { PodUsage } from "../kube/read/usage.js";
-import { isWorkload, subjectOf, workloadSize } from "../kube/rules/workload-kinds.js";
-import { calibrationOf, entriesFor } from "../scenario/busy/calibration.js";
-import { podsAtOnce } from "./autoscaled-replicas.js";
-import { loadUsage, usageByWorkload } from "./measured-use.js";
-import { measuredUse } from "./percentile.js";
-import type { PlanOptions } from "./plan-options.js";
-import { withScenario } from "./variant.js";
+import { percentText } from "../base/metrics/metric-text.ts";
+import { sumOf } from "../base/units/lists.ts";
+import { listText, nameText } from "../base/words.ts";
+import type { Model } from "../cluster/model/model.ts";
+import { runningRequestCores } from "../cluster/model/pod-resources.ts";
+import { BadInput } from "../experiments/input/bad-input.ts";
+import { compileOpened, type OpenedScenario } from "../experiments/input/open-scenario.ts";
+import { Problems } from "../kube/read/problems.ts";
+import type { PodUsage } from "../kube/read/usage.ts";
+import { isWorkload, subjectOf, workloadSize } from "../kube/rules/workload-kinds.ts";
+import { calibrationOf, entriesFor } from "../scenario/busy/calibration.ts";
+import { podsAtOnce } from "./autoscaled-replicas.ts";
+import { loadUsage, usageByWorkload } from "./measured-use.ts";
+import { measuredUse } from "./percentile.ts";
+import type { PlanOptions } from "./plan-options.ts";
+import { withScenario } from "./variant.ts";
 
 /** A measurement contradicts the scenario if one is more than this multiple of the other. */
 const DIFFERENCE_MAX = 1.25;

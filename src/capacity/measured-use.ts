@@ -1,18 +1,18 @@
 /** Replaces the CPU and memory requests of workloads with their measured use, and says what that saves. */
-import { present } from "../base/assert.js";
-import { fromMilli, fromWhole, type Quantity } from "../base/units/quantity.js";
-import { BadInput, stopOnErrors } from "../experiments/input/bad-input.js";
-import { userFiles } from "../experiments/input/files.js";
-import type { HorizontalPodAutoscalerSpec } from "../kube/api/autoscaling.js";
-import type { Container } from "../kube/api/containers.js";
-import type { KubernetesObject } from "../kube/api/objects.js";
-import { isSidecar, type PodSpec } from "../kube/api/pods.js";
-import { Problems } from "../kube/read/problems.js";
-import { type PodUsage, readUsage } from "../kube/read/usage.js";
-import { amountsOf } from "../kube/rules/limit-ranges.js";
-import { controllerKeyOf, keyOf } from "../kube/rules/snapshot/controllers.js";
-import { isWorkload, podSpecOf, workloadSize } from "../kube/rules/workload-kinds.js";
-import { type MeasuredUse, measuredUse } from "./percentile.js";
+import { present } from "../base/assert.ts";
+import { fromMilli, fromWhole, type Quantity } from "../base/units/quantity.ts";
+import { BadInput, stopOnErrors } from "../experiments/input/bad-input.ts";
+import { userFiles } from "../experiments/input/files.ts";
+import type { HorizontalPodAutoscalerSpec } from "../kube/api/autoscaling.ts";
+import type { Container } from "../kube/api/containers.ts";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import { isSidecar, type PodSpec } from "../kube/api/pods.ts";
+import { Problems } from "../kube/read/problems.ts";
+import { type PodUsage, readUsage } from "../kube/read/usage.ts";
+import { amountsOf } from "../kube/rules/limit-ranges.ts";
+import { controllerKeyOf, keyOf } from "../kube/rules/snapshot/controllers.ts";
+import { isWorkload, podSpecOf, workloadSize } from "../kube/rules/workload-kinds.ts";
+import { type MeasuredUse, measuredUse } from "./percentile.ts";
 
 export function loadUsage(paths: readonly string[]): PodUsage[] {
   const problems = new Problems();

@@ -1,34 +1,34 @@
 /** The result of a plan for several pools. The report is the content of plan.json. */
 
-import type { RiskPlacement } from "../assessment/challenge/risks.js";
-import type { Reason } from "../assessment/judgement/reasons.js";
-import type { SetAside } from "../assessment/plan/loss.js";
-import type { KnownOutage, Survival } from "../outages/survivals.js";
-import type { CalleeOutage } from "../outages/types.js";
-import type { FitResult } from "../placement/pools/plan-cluster.js";
-import type { ReplicaBottleneck } from "./bottlenecks.js";
-import type { NodeBreakdown } from "./breakdown.js";
-import type { DrainSaving } from "./drain-saving.js";
-import type { UnevenZones } from "./equal-zones.js";
-import type { PlanHeadroom } from "./headroom.js";
-import type { UsageReport } from "./measured-use.js";
-import type { GrowthAnswer } from "./months/growth.js";
-import type { MonthlyPlan } from "./months/plan-months.js";
-import type { CheckedCounts, StaticPlan } from "./plan.js";
-import type { PlanResult } from "./plan-options.js";
-import type { PlanPhase } from "./plan-phases.js";
-import type { Excused } from "./plan-requirements.js";
-import type { PricedPools } from "./pools.js";
-import type { PlanAnswers } from "./questions.js";
-import type { RuleCosts } from "./rule-costs.js";
-import type { Excess } from "./savings/excess.js";
-import type { ReplicasByWorkload } from "./scaling.js";
-import type { ChangedFiles, SecondPlan } from "./second-plan.js";
-import type { SizeAnswer } from "./sizes.js";
-import type { Autoscaled } from "./sizing.js";
-import type { TenantCost } from "./tenant-costs.js";
-import type { UnappliedObjectives } from "./unapplied-objectives.js";
-import type { Proof } from "./verifier.js";
+import type { RiskPlacement } from "../assessment/challenge/risks.ts";
+import type { Reason } from "../assessment/judgement/reasons.ts";
+import type { SetAside } from "../assessment/plan/loss.ts";
+import type { KnownOutage, Survival } from "../outages/survivals.ts";
+import type { CalleeOutage } from "../outages/types.ts";
+import type { FitResult } from "../placement/pools/plan-cluster.ts";
+import type { ReplicaBottleneck } from "./bottlenecks.ts";
+import type { NodeBreakdown } from "./breakdown.ts";
+import type { DrainSaving } from "./drain-saving.ts";
+import type { UnevenZones } from "./equal-zones.ts";
+import type { PlanHeadroom } from "./headroom.ts";
+import type { UsageReport } from "./measured-use.ts";
+import type { GrowthAnswer } from "./months/growth.ts";
+import type { MonthlyPlan } from "./months/plan-months.ts";
+import type { CheckedCounts, StaticPlan } from "./plan.ts";
+import type { PlanResult } from "./plan-options.ts";
+import type { PlanPhase } from "./plan-phases.ts";
+import type { Excused } from "./plan-requirements.ts";
+import type { PricedPools } from "./pools.ts";
+import type { PlanAnswers } from "./questions.ts";
+import type { RuleCosts } from "./rule-costs.ts";
+import type { Excess } from "./savings/excess.ts";
+import type { ReplicasByWorkload } from "./scaling.ts";
+import type { ChangedFiles, SecondPlan } from "./second-plan.ts";
+import type { SizeAnswer } from "./sizes.ts";
+import type { Autoscaled } from "./sizing.ts";
+import type { TenantCost } from "./tenant-costs.ts";
+import type { UnappliedObjectives } from "./unapplied-objectives.ts";
+import type { Proof } from "./verifier.ts";
 
 /** The cheapest nodes for a variation of the question, by placement only. */
 export interface PlanAlternative {

@@ -1,11 +1,11 @@
 /** Replaces the display names in the options of a plan by Kubernetes names, which the results then have. */
-import type { DisplayNames } from "../base/display-names.js";
-import { knownName } from "../base/typed-names.js";
-import { BadInput } from "../experiments/input/bad-input.js";
-import { knownPool, type OpenedScenario } from "../experiments/input/open-scenario.js";
-import type { KubernetesObject } from "../kube/api/objects.js";
-import { isWorkload } from "../kube/rules/workload-kinds.js";
-import type { PlanOptions } from "./plan-options.js";
+import type { DisplayNames } from "../base/display-names.ts";
+import { knownName } from "../base/typed-names.ts";
+import { BadInput } from "../experiments/input/bad-input.ts";
+import { knownPool, type OpenedScenario } from "../experiments/input/open-scenario.ts";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import { isWorkload } from "../kube/rules/workload-kinds.ts";
+import type { PlanOptions } from "./plan-options.ts";
 
 export function withKnownPool(opened: OpenedScenario<PlanOptions>): OpenedScenario<PlanOptions> {
   const { options, parsed } = opened;

@@ -1,9 +1,9 @@
 /** Finds which nodes serve which pods. A sum of capacity means something only for nodes that the pods may use. */
 
-import { untoleratedTaints } from "../kube/api/tolerations.js";
-import type { Counts } from "../placement/pools/counts.js";
-import type { Demand, DemandClass } from "../placement/pools/demand.js";
-import type { Planner } from "./plan.js";
+import { untoleratedTaints } from "../kube/api/tolerations.ts";
+import type { Counts } from "../placement/pools/counts.ts";
+import type { Demand, DemandClass } from "../placement/pools/demand.ts";
+import type { Planner } from "./plan.ts";
 
 /** Some nodes, and the pods that run on them. */
 export interface NodeSet {

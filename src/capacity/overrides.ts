@@ -1,12 +1,12 @@
 /** Describes how a plan changed the workloads as `workload.overrides`, so that a scenario file can carry that load. */
 
-import { sumOf } from "../base/units/lists.js";
-import { isDeepEqual } from "../base/units/plain-data.js";
-import { formatQuantity } from "../base/units/quantity.js";
-import type { Model } from "../cluster/model/model.js";
-import type { Container } from "../kube/api/containers.js";
-import type { ResourceList } from "../kube/api/metadata.js";
-import type { KubernetesObject } from "../kube/api/objects.js";
+import { sumOf } from "../base/units/lists.ts";
+import { isDeepEqual } from "../base/units/plain-data.ts";
+import { formatQuantity } from "../base/units/quantity.ts";
+import type { Model } from "../cluster/model/model.ts";
+import type { Container } from "../kube/api/containers.ts";
+import type { ResourceList } from "../kube/api/metadata.ts";
+import type { KubernetesObject } from "../kube/api/objects.ts";
 import {
   isScalable,
   isWorkload,
@@ -15,9 +15,9 @@ import {
   scaleTargetOf,
   subjectOf,
   workloadSize,
-} from "../kube/rules/workload-kinds.js";
-import type { ScenarioSpec } from "../scenario/schema/scenario.js";
-import type { OverrideInput } from "../scenario/schema/workload.js";
+} from "../kube/rules/workload-kinds.ts";
+import type { ScenarioSpec } from "../scenario/schema/scenario.ts";
+import type { OverrideInput } from "../scenario/schema/workload.ts";
 
 /** `before` is the model of `spec`, and `after` has the load that the plan is for. */
 export function withPlannedLoad(spec: ScenarioSpec, before: Model, after: Model): ScenarioSpec {

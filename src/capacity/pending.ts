@@ -1,7 +1,7 @@
 /** Finds the constraints that keep pods Pending, from the tables of finished runs. */
 
-import type { Replication } from "../base/metrics/replication.js";
-import { type BindingConstraint, constraintsOf } from "../report/phrases/constraints.js";
+import type { Replication } from "../base/metrics/replication.ts";
+import { type BindingConstraint, constraintsOf } from "../report/phrases/constraints.ts";
 
 /**
  * Returns the constraints that keep pods Pending at the end of the runs, counting pods over all runs. The runs need the

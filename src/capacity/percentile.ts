@@ -6,9 +6,9 @@
  * (pkg/recommender/model/aggregate_container_state.go), which hides one busy pod, such as a primary, among idle ones.
  * Both size memory by its peaks, because a container that lacks memory is killed and not slowed down.
  */
-import { present } from "../base/assert.js";
-import { quantileSorted } from "../base/metrics/quantiles.js";
-import type { PodUsage } from "../kube/read/usage.js";
+import { present } from "../base/assert.ts";
+import { quantileSorted } from "../base/metrics/quantiles.ts";
+import type { PodUsage } from "../kube/read/usage.ts";
 
 /** In cores or bytes, for one pod. */
 export interface MeasuredUse {

@@ -6,25 +6,25 @@
  * cheapest. With two such pools it lists that every node costs the same.
  */
 
-import { StatedDay } from "../assessment/states/day.js";
-import { type Assumption, assumed } from "../base/assumption.js";
-import { counted } from "../base/text-table.js";
-import { type TopologyTerms, termFor } from "../base/topology-terms.js";
-import { formatDuration } from "../base/units/time.js";
-import { listText } from "../base/words.js";
-import { hasKueue } from "../kube/api/kueue.js";
-import type { KubernetesObject } from "../kube/api/objects.js";
-import { workloadsWithAdditions } from "../kube/rules/snapshot/pod-additions.js";
-import { storageAssumptions } from "../kube/rules/storage-assumptions.js";
-import { podSpecOf } from "../kube/rules/workload-kinds.js";
-import { centreOfPool } from "../placement/pools/counts.js";
-import type { PlanCluster } from "../placement/pools/plan-cluster.js";
-import { strictestDrivers } from "../placement/pools/volume-limits.js";
-import { clusterAssumptions } from "./cluster-assumptions.js";
-import { fixedPricesOf, hasPrices, type PlanPool, sizedPools } from "./pools.js";
-import type { CountSearchResult } from "./search/search.js";
-import type { PlanSetup } from "./setup.js";
-import type { Proof } from "./verifier.js";
+import { StatedDay } from "../assessment/states/day.ts";
+import { type Assumption, assumed } from "../base/assumption.ts";
+import { counted } from "../base/text-table.ts";
+import { type TopologyTerms, termFor } from "../base/topology-terms.ts";
+import { formatDuration } from "../base/units/time.ts";
+import { listText } from "../base/words.ts";
+import { hasKueue } from "../kube/api/kueue.ts";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import { workloadsWithAdditions } from "../kube/rules/snapshot/pod-additions.ts";
+import { storageAssumptions } from "../kube/rules/storage-assumptions.ts";
+import { podSpecOf } from "../kube/rules/workload-kinds.ts";
+import { centreOfPool } from "../placement/pools/counts.ts";
+import type { PlanCluster } from "../placement/pools/plan-cluster.ts";
+import { strictestDrivers } from "../placement/pools/volume-limits.ts";
+import { clusterAssumptions } from "./cluster-assumptions.ts";
+import { fixedPricesOf, hasPrices, type PlanPool, sizedPools } from "./pools.ts";
+import type { CountSearchResult } from "./search/search.ts";
+import type { PlanSetup } from "./setup.ts";
+import type { Proof } from "./verifier.ts";
 
 export function assumptionsOf(
   setup: PlanSetup,

@@ -1,22 +1,22 @@
 /** The entry point of capacity planning. It chooses between the single-pool and the multi-pool search. */
 
-import { omissionOfPlan } from "../assessment/challenge/left-out.js";
-import type { DisplayNames } from "../base/display-names.js";
-import { BadInput } from "../experiments/input/bad-input.js";
-import { type OpenedScenario, openScenario } from "../experiments/input/open-scenario.js";
-import type { ResultsFolder } from "../experiments/results/results-folder.js";
-import { keepingWorkers } from "../experiments/runner/idle-workers.js";
-import { deliverSignals } from "../experiments/runner/pool.js";
-import type { Renderings } from "../kube/read/file-source.js";
-import { displayNamesOf } from "../scenario/compile/display-names.js";
-import { versionOf } from "../scenario/compile/version.js";
-import { hasSeveralClusters } from "../scenario/schema/clusters.js";
-import type { Scenario } from "../scenario/schema/scenario.js";
-import { withMeasuredLoad } from "./measured-load.js";
-import { planMultiPool } from "./multi-pool.js";
-import type { MultiPoolPlan, MultiPoolReport } from "./multi-pool-report.js";
-import { withKnownPool } from "./named-options.js";
-import { PLAN_FILES, type PlanFolder, withPlanFolder } from "./plan-folder.js";
+import { omissionOfPlan } from "../assessment/challenge/left-out.ts";
+import type { DisplayNames } from "../base/display-names.ts";
+import { BadInput } from "../experiments/input/bad-input.ts";
+import { type OpenedScenario, openScenario } from "../experiments/input/open-scenario.ts";
+import type { ResultsFolder } from "../experiments/results/results-folder.ts";
+import { keepingWorkers } from "../experiments/runner/idle-workers.ts";
+import { deliverSignals } from "../experiments/runner/pool.ts";
+import type { Renderings } from "../kube/read/file-source.ts";
+import { displayNamesOf } from "../scenario/compile/display-names.ts";
+import { versionOf } from "../scenario/compile/version.ts";
+import { hasSeveralClusters } from "../scenario/schema/clusters.ts";
+import type { Scenario } from "../scenario/schema/scenario.ts";
+import { withMeasuredLoad } from "./measured-load.ts";
+import { planMultiPool } from "./multi-pool.ts";
+import type { MultiPoolPlan, MultiPoolReport } from "./multi-pool-report.ts";
+import { withKnownPool } from "./named-options.ts";
+import { PLAN_FILES, type PlanFolder, withPlanFolder } from "./plan-folder.ts";
 import {
   ALL_POOLS_OPTIONS,
   flagOf,
@@ -24,10 +24,10 @@ import {
   type PlanHooks,
   type PlanOptions,
   PlanStopped,
-} from "./plan-options.js";
-import { scenarioOfSnapshot, withNodesAsPools, withTimeToStart } from "./running-cluster.js";
-import type { SecondPlan } from "./second-plan.js";
-import { planSinglePool, type SinglePoolPlan } from "./single-pool.js";
+} from "./plan-options.ts";
+import { scenarioOfSnapshot, withNodesAsPools, withTimeToStart } from "./running-cluster.ts";
+import type { SecondPlan } from "./second-plan.ts";
+import { planSinglePool, type SinglePoolPlan } from "./single-pool.ts";
 
 export type CapacityPlan = (SinglePoolPlan | MultiPoolPlan) & {
   readonly kubernetesVersion: string;

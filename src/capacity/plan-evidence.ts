@@ -1,12 +1,12 @@
 /** Collects what each kind of plan has found and left out, in the form that assessment/plan/judge.ts judges. */
 
-import type { Judgement } from "../assessment/judgement/judge.js";
-import { judgePlanEvidence, type PlanEvidence, type PlanGaps } from "../assessment/plan/judge.js";
-import { undecidedAt } from "./certainty.js";
-import type { DesignPlan } from "./designs/plan-designs.js";
-import type { MultiPoolPlan } from "./multi-pool-report.js";
-import { unpricedGroups } from "./pools.js";
-import type { SinglePoolPlan } from "./single-pool.js";
+import type { Judgement } from "../assessment/judgement/judge.ts";
+import { judgePlanEvidence, type PlanEvidence, type PlanGaps } from "../assessment/plan/judge.ts";
+import { undecidedAt } from "./certainty.ts";
+import type { DesignPlan } from "./designs/plan-designs.ts";
+import type { MultiPoolPlan } from "./multi-pool-report.ts";
+import { unpricedGroups } from "./pools.ts";
+import type { SinglePoolPlan } from "./single-pool.ts";
 
 export function judgePlan(plan: SinglePoolPlan | MultiPoolPlan): Judgement {
   return judgePlanEvidence(plan.kind === "multiPool" ? evidenceOfPools(plan) : evidenceOfPool(plan));

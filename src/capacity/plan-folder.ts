@@ -5,32 +5,32 @@
  */
 
 import { join, resolve } from "node:path";
-import { omissionOfPlan } from "../assessment/challenge/left-out.js";
-import { possibleWitnesses } from "../assessment/challenge/witness-names.js";
-import { present } from "../base/assert.js";
-import type { Model, ScenarioModel } from "../cluster/model/model.js";
-import { discardJournal } from "../experiments/execution/resume.js";
-import { BadInput } from "../experiments/input/bad-input.js";
-import { withUnwritten } from "../experiments/input/files.js";
-import { type OpenedScenario, resultsFolder } from "../experiments/input/open-scenario.js";
+import { omissionOfPlan } from "../assessment/challenge/left-out.ts";
+import { possibleWitnesses } from "../assessment/challenge/witness-names.ts";
+import { present } from "../base/assert.ts";
+import type { Model, ScenarioModel } from "../cluster/model/model.ts";
+import { discardJournal } from "../experiments/execution/resume.ts";
+import { BadInput } from "../experiments/input/bad-input.ts";
+import { withUnwritten } from "../experiments/input/files.ts";
+import { type OpenedScenario, resultsFolder } from "../experiments/input/open-scenario.ts";
 import {
   holdsCompleteResults,
   leftResultsText,
   RESUME_HINT,
   STOPPED_FOLDER,
-} from "../experiments/results/complete-results.js";
-import { makeFolder, ResultsFolder } from "../experiments/results/results-folder.js";
-import { COUNTER_EXAMPLE } from "../experiments/results/unrecorded-results.js";
-import type { FileSource, Renderings } from "../kube/read/file-source.js";
-import { fileSource } from "../kube/read/files.js";
-import { REDUCED_NOTICE } from "../kube/read/reduce/reduce.js";
-import type { TextFile } from "../kube/read/texts.js";
-import { MANIFESTS_FOLDER } from "../scenario/init/snapshot.js";
-import { pathBeside } from "../scenario/paths.js";
-import { PlanJournal, planHead } from "./plan-journal.js";
-import { isAborted, type PlanHooks, type PlanOptions, PlanStopped } from "./plan-options.js";
-import { PHASE_TEXTS, type PlanPhase } from "./plan-phases.js";
-import type { PlanRisks } from "./risks.js";
+} from "../experiments/results/complete-results.ts";
+import { makeFolder, ResultsFolder } from "../experiments/results/results-folder.ts";
+import { COUNTER_EXAMPLE } from "../experiments/results/unrecorded-results.ts";
+import type { FileSource, Renderings } from "../kube/read/file-source.ts";
+import { fileSource } from "../kube/read/files.ts";
+import { REDUCED_NOTICE } from "../kube/read/reduce/reduce.ts";
+import type { TextFile } from "../kube/read/texts.ts";
+import { MANIFESTS_FOLDER } from "../scenario/init/snapshot.ts";
+import { pathBeside } from "../scenario/paths.ts";
+import { PlanJournal, planHead } from "./plan-journal.ts";
+import { isAborted, type PlanHooks, type PlanOptions, PlanStopped } from "./plan-options.ts";
+import { PHASE_TEXTS, type PlanPhase } from "./plan-phases.ts";
+import type { PlanRisks } from "./risks.ts";
 
 export const PLAN_FILES = {
   json: "plan.json",

@@ -2,17 +2,17 @@
  * The journal of a plan. A resumed plan repeats its search, and takes the simulations that had finished from here. The search
  * is deterministic, so the number of a batch of runs identifies it as long as the files and options are the same.
  */
-import { VERSION } from "../base/version.js";
-import type { ScenarioModel } from "../cluster/model/model.js";
-import type { ExperimentHead } from "../experiments/execution/kind.js";
-import { openJournal } from "../experiments/execution/resume.js";
-import type { OpenedScenario } from "../experiments/input/open-scenario.js";
-import { inputsOfScenario } from "../experiments/input/provenance.js";
-import type { FileJournal } from "../experiments/runner/journal.js";
-import { journalCollisions } from "../experiments/runner/journal-folder.js";
-import type { Journal } from "../experiments/runner/runner.js";
-import type { EndedRun } from "../experiments/runner/runs.js";
-import { flagOf, type PlanHooks, type PlanOptions, SEARCH_OPTIONS } from "./plan-options.js";
+import { VERSION } from "../base/version.ts";
+import type { ScenarioModel } from "../cluster/model/model.ts";
+import type { ExperimentHead } from "../experiments/execution/kind.ts";
+import { openJournal } from "../experiments/execution/resume.ts";
+import type { OpenedScenario } from "../experiments/input/open-scenario.ts";
+import { inputsOfScenario } from "../experiments/input/provenance.ts";
+import type { FileJournal } from "../experiments/runner/journal.ts";
+import { journalCollisions } from "../experiments/runner/journal-folder.ts";
+import type { Journal } from "../experiments/runner/runner.ts";
+import type { EndedRun } from "../experiments/runner/runs.ts";
+import { flagOf, type PlanHooks, type PlanOptions, SEARCH_OPTIONS } from "./plan-options.ts";
 
 export class PlanJournal<Result> implements Journal<Result> {
   readonly ended: readonly EndedRun<Result>[];

@@ -1,21 +1,21 @@
 /** The options of `planCapacity`, and the callbacks through which it reports progress. */
 
-import type { Reason } from "../assessment/judgement/reasons.js";
-import type { TopologyTerms } from "../base/topology-terms.js";
-import type { ScenarioModel } from "../cluster/model/model.js";
-import type { FollowUpOptions } from "../experiments/execution/kind.js";
-import type { ScenarioOptions } from "../experiments/input/options.js";
-import type { ExperimentOptions, FailedScenarioRun } from "../experiments/runner/experiment.js";
-import type { PoolOptions } from "../experiments/runner/pool.js";
-import type { Survival } from "../outages/survivals.js";
-import type { PlanRange } from "../scenario/compile/compile.js";
-import { isOnLatency, type Objective } from "../scenario/objectives.js";
-import type { Evaluation } from "./bisection.js";
-import type { PlanInputs } from "./inputs.js";
-import type { PlanTotals } from "./plan-totals.js";
-import type { PlannedFile } from "./planned.js";
-import type { PricedPools } from "./pools.js";
-import type { PlanRisks } from "./risks.js";
+import type { Reason } from "../assessment/judgement/reasons.ts";
+import type { TopologyTerms } from "../base/topology-terms.ts";
+import type { ScenarioModel } from "../cluster/model/model.ts";
+import type { FollowUpOptions } from "../experiments/execution/kind.ts";
+import type { ScenarioOptions } from "../experiments/input/options.ts";
+import type { ExperimentOptions, FailedScenarioRun } from "../experiments/runner/experiment.ts";
+import type { PoolOptions } from "../experiments/runner/pool.ts";
+import type { Survival } from "../outages/survivals.ts";
+import type { PlanRange } from "../scenario/compile/compile.ts";
+import { isOnLatency, type Objective } from "../scenario/objectives.ts";
+import type { Evaluation } from "./bisection.ts";
+import type { PlanInputs } from "./inputs.ts";
+import type { PlanTotals } from "./plan-totals.ts";
+import type { PlannedFile } from "./planned.ts";
+import type { PricedPools } from "./pools.ts";
+import type { PlanRisks } from "./risks.ts";
 
 /** The options of a capacity plan. They are named after the flags of `seatrial plan`. */
 export interface PlanOptions extends ScenarioOptions {

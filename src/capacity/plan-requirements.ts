@@ -1,12 +1,12 @@
 /** States what a plan for node counts promises, as the `spec.requirements` of its trials and of `planned.yaml`. */
-import { qualifiedName } from "../base/metrics/subject.js";
-import { OUTAGE_KINDS } from "../cluster/model/requirements.js";
-import { podSpecOf, subjectOf } from "../kube/rules/workload-kinds.js";
-import { type LastingOutage, SURVIVALS, type Survival } from "../outages/survivals.js";
-import type { PlanCluster } from "../placement/pools/plan-cluster.js";
-import type { ExceptionInput, RequirementsInput } from "../scenario/schema/requirements.js";
-import type { ScenarioSpec } from "../scenario/schema/scenario.js";
-import type { PlanSetup } from "./setup.js";
+import { qualifiedName } from "../base/metrics/subject.ts";
+import { OUTAGE_KINDS } from "../cluster/model/requirements.ts";
+import { podSpecOf, subjectOf } from "../kube/rules/workload-kinds.ts";
+import { type LastingOutage, SURVIVALS, type Survival } from "../outages/survivals.ts";
+import type { PlanCluster } from "../placement/pools/plan-cluster.ts";
+import type { ExceptionInput, RequirementsInput } from "../scenario/schema/requirements.ts";
+import type { ScenarioSpec } from "../scenario/schema/scenario.ts";
+import type { PlanSetup } from "./setup.ts";
 
 /** An outage that the plan does not promise to avoid. Which loss of a class causes it can depend on the seed. */
 export interface Excused extends LastingOutage {

@@ -1,11 +1,11 @@
 /** The sums by which two plans for the same pools are compared. */
-import { sumOf } from "../base/units/lists.js";
-import type { Counts } from "../placement/pools/counts.js";
-import { costsOf } from "./months/costs.js";
-import { ordersOf } from "./months/orders.js";
-import type { MonthStep, Months } from "./months/schedule.js";
-import { type PlanPool, workersIn } from "./pools.js";
-import { costOf, pointOf } from "./search/space.js";
+import { sumOf } from "../base/units/lists.ts";
+import type { Counts } from "../placement/pools/counts.ts";
+import { costsOf } from "./months/costs.ts";
+import { ordersOf } from "./months/orders.ts";
+import type { MonthStep, Months } from "./months/schedule.ts";
+import { type PlanPool, workersIn } from "./pools.ts";
+import { costOf, pointOf } from "./search/space.ts";
 
 export interface PlanTotals {
   /** In a plan by month, `counts` and `nodes` are those of the month with the most nodes. */

@@ -1,18 +1,18 @@
 /** Plans node counts by scheduling the pods, without simulating time. */
 
-import { present } from "../base/assert.js";
-import { placeText, type TopologyTerms, termFor } from "../base/topology-terms.js";
-import { smallestBetween } from "../base/units/bisect.js";
-import type { PoolOptions } from "../experiments/runner/pool.js";
-import { type Counts, centreOfPool } from "../placement/pools/counts.js";
-import { type Demand, obstacleOf } from "../placement/pools/demand.js";
-import { answerInWorkers } from "../placement/pools/parallel-check.js";
-import type { ClusterPart, FitResult, PlanCluster } from "../placement/pools/plan-cluster.js";
-import { constraintOf } from "../report/phrases/constraints.js";
-import { lossText } from "./detail-text.js";
-import { equalZonesOf, tiedToZone } from "./equal-zones.js";
-import { type BoundInput, repairsOf, requirementsOf } from "./requirements.js";
-import { type CountSearchResult, cheapest, type SearchTask } from "./search/search.js";
+import { present } from "../base/assert.ts";
+import { placeText, type TopologyTerms, termFor } from "../base/topology-terms.ts";
+import { smallestBetween } from "../base/units/bisect.ts";
+import type { PoolOptions } from "../experiments/runner/pool.ts";
+import { type Counts, centreOfPool } from "../placement/pools/counts.ts";
+import { type Demand, obstacleOf } from "../placement/pools/demand.ts";
+import { answerInWorkers } from "../placement/pools/parallel-check.ts";
+import type { ClusterPart, FitResult, PlanCluster } from "../placement/pools/plan-cluster.ts";
+import { constraintOf } from "../report/phrases/constraints.ts";
+import { lossText } from "./detail-text.ts";
+import { equalZonesOf, tiedToZone } from "./equal-zones.ts";
+import { type BoundInput, repairsOf, requirementsOf } from "./requirements.ts";
+import { type CountSearchResult, cheapest, type SearchTask } from "./search/search.ts";
 import {
   admits,
   type CountVector,
@@ -25,8 +25,8 @@ import {
   type SearchPool,
   type Space,
   type SupplyRequirement,
-} from "./search/space.js";
-import { isEven, withZonesSorted } from "./search/zones.js";
+} from "./search/space.ts";
+import { isEven, withZonesSorted } from "./search/zones.ts";
 
 export interface PlanTask {
   /** A pool's `max` may be Infinity. The planner then sets one that cannot restrict the answer. */

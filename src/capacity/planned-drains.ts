@@ -1,13 +1,13 @@
 /** Writes the worst drain for each loss of a plan as the actors of a scenario. */
-import { present } from "../base/assert.js";
-import type { FailureTarget } from "../base/failures/targets.js";
-import { nodeNamesOf } from "../cluster/failures/failure-targets.js";
-import type { NamedLoss, Survival } from "../outages/survivals.js";
-import type { Counts } from "../placement/pools/counts.js";
-import type { PlanCluster } from "../placement/pools/plan-cluster.js";
-import type { ActorInput } from "../scenario/schema/actors.js";
-import { clusterNames, type Topology } from "../topology/topology.js";
-import { HeadroomCalculator } from "./headroom.js";
+import { present } from "../base/assert.ts";
+import type { FailureTarget } from "../base/failures/targets.ts";
+import { nodeNamesOf } from "../cluster/failures/failure-targets.ts";
+import type { NamedLoss, Survival } from "../outages/survivals.ts";
+import type { Counts } from "../placement/pools/counts.ts";
+import type { PlanCluster } from "../placement/pools/plan-cluster.ts";
+import type { ActorInput } from "../scenario/schema/actors.ts";
+import { clusterNames, type Topology } from "../topology/topology.ts";
+import { HeadroomCalculator } from "./headroom.ts";
 
 /** Each node has an actor of its own, because a drain that a budget blocks would hold up the next step. */
 export function plannedDrains(cluster: PlanCluster, counts: Counts, topology: Topology): ActorInput[] {

@@ -6,14 +6,14 @@
  * the sites that consist of one centre, because only those were lost.
  */
 
-import { isName, type PlaceSelector, selects } from "../base/failures/failure-selectors.js";
-import { isDeepEqual } from "../base/units/plain-data.js";
-import type { Model } from "../cluster/model/model.js";
-import { listsEvery } from "../outages/missing-failures.js";
-import { classifyFailure } from "../scenario/failure-classes.js";
-import { selectorsOf } from "../scenario/objectives.js";
-import type { Scenario } from "../scenario/schema/scenario.js";
-import { distinct } from "./plan-requirements.js";
+import { isName, type PlaceSelector, selects } from "../base/failures/failure-selectors.ts";
+import { isDeepEqual } from "../base/units/plain-data.ts";
+import type { Model } from "../cluster/model/model.ts";
+import { listsEvery } from "../outages/missing-failures.ts";
+import { classifyFailure } from "../scenario/failure-classes.ts";
+import { selectorsOf } from "../scenario/objectives.ts";
+import type { Scenario } from "../scenario/schema/scenario.ts";
+import { distinct } from "./plan-requirements.ts";
 
 /** `model` is the compiled scenario. */
 export function withPlannedObjectives({ spec, ...head }: Scenario, model: Model): Scenario {

@@ -1,29 +1,29 @@
 /** Makes `planned.yaml`: the scenario with the planned nodes, with which `seatrial run` tests a plan. */
 
 import { join } from "node:path";
-import type { SetAside } from "../assessment/plan/loss.js";
-import { commandLine } from "../base/command-line.js";
-import { formatDuration } from "../base/units/time.js";
-import type { Model } from "../cluster/model/model.js";
-import { BadInput } from "../experiments/input/bad-input.js";
-import { compileAndValidate, type OpenedScenario } from "../experiments/input/open-scenario.js";
-import { scenarioText } from "../experiments/input/scenario-file.js";
-import type { Counts } from "../placement/pools/counts.js";
-import { placeholderPath } from "../scenario/assumptions.js";
-import type { NodePoolCount } from "../scenario/compile/topology.js";
-import { withPoolCount, withPools } from "../scenario/pool-counts.js";
-import type { RequirementsInput } from "../scenario/schema/requirements.js";
-import type { Scenario } from "../scenario/schema/scenario.js";
-import { withPlannedLoad } from "./overrides.js";
-import { PLAN_FILES } from "./plan-folder.js";
-import type { PlanHooks } from "./plan-options.js";
-import { type Excused, plannedRequirements } from "./plan-requirements.js";
-import { plannedDrains } from "./planned-drains.js";
-import { withPlannedObjectives } from "./planned-objectives.js";
-import type { RunnableText } from "./risks.js";
-import { withoutSetAside } from "./set-aside.js";
-import type { PlanSetup } from "./setup.js";
-import { plannedScenario, withScenario } from "./variant.js";
+import type { SetAside } from "../assessment/plan/loss.ts";
+import { commandLine } from "../base/command-line.ts";
+import { formatDuration } from "../base/units/time.ts";
+import type { Model } from "../cluster/model/model.ts";
+import { BadInput } from "../experiments/input/bad-input.ts";
+import { compileAndValidate, type OpenedScenario } from "../experiments/input/open-scenario.ts";
+import { scenarioText } from "../experiments/input/scenario-file.ts";
+import type { Counts } from "../placement/pools/counts.ts";
+import { placeholderPath } from "../scenario/assumptions.ts";
+import type { NodePoolCount } from "../scenario/compile/topology.ts";
+import { withPoolCount, withPools } from "../scenario/pool-counts.ts";
+import type { RequirementsInput } from "../scenario/schema/requirements.ts";
+import type { Scenario } from "../scenario/schema/scenario.ts";
+import { withPlannedLoad } from "./overrides.ts";
+import { PLAN_FILES } from "./plan-folder.ts";
+import type { PlanHooks } from "./plan-options.ts";
+import { type Excused, plannedRequirements } from "./plan-requirements.ts";
+import { plannedDrains } from "./planned-drains.ts";
+import { withPlannedObjectives } from "./planned-objectives.ts";
+import type { RunnableText } from "./risks.ts";
+import { withoutSetAside } from "./set-aside.ts";
+import type { PlanSetup } from "./setup.ts";
+import { plannedScenario, withScenario } from "./variant.ts";
 
 export interface PlannedFile extends RunnableText {
   readonly command: string;

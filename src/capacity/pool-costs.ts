@@ -1,14 +1,14 @@
 /** Finds what the rules and the namespaces cost in a plan of one pool. Its runs do not show that, so the pods are placed. */
-import type { OpenedScenario } from "../experiments/input/open-scenario.js";
-import { compileWithFailures } from "../outages/compile-failures.js";
-import type { MultiPoolReport } from "./multi-pool-report.js";
-import { Planner } from "./plan.js";
-import { isAborted, type PlanHooks } from "./plan-options.js";
-import { poolPlacement } from "./pool-placement.js";
-import { hasPrices, type PricedPools } from "./pools.js";
-import type { RemovableRules } from "./removable-rules.js";
-import { ruleCostsOf } from "./rule-costs.js";
-import { tenantCostsOf } from "./tenant-costs.js";
+import type { OpenedScenario } from "../experiments/input/open-scenario.ts";
+import { compileWithFailures } from "../outages/compile-failures.ts";
+import type { MultiPoolReport } from "./multi-pool-report.ts";
+import { Planner } from "./plan.ts";
+import { isAborted, type PlanHooks } from "./plan-options.ts";
+import { poolPlacement } from "./pool-placement.ts";
+import { hasPrices, type PricedPools } from "./pools.ts";
+import type { RemovableRules } from "./removable-rules.ts";
+import { ruleCostsOf } from "./rule-costs.ts";
+import { tenantCostsOf } from "./tenant-costs.ts";
 
 export type PoolCosts = Pick<MultiPoolReport, "ruleCosts" | "tenants">;
 

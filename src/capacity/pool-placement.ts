@@ -1,16 +1,16 @@
 /** Lets the search for one pool place the pods that the scenario's failures displace, as a plan for all pools does. */
 
-import { mustRecover } from "../assessment/judgement/required-recovery.js";
-import { nodeNamesOf } from "../cluster/failures/failure-targets.js";
-import type { ScenarioModel } from "../cluster/model/model.js";
-import { modelForPolicy } from "../cluster/under-policy.js";
-import { lossName } from "../outages/survivals.js";
-import { PlanCluster } from "../placement/pools/plan-cluster.js";
-import { loadPolicy } from "../policies/load.js";
-import { registryWith } from "../policies/registry.js";
-import { classifyFailure } from "../scenario/failure-classes.js";
-import type { Objective } from "../scenario/objectives.js";
-import { placeOf } from "./planned-drains.js";
+import { mustRecover } from "../assessment/judgement/required-recovery.ts";
+import { nodeNamesOf } from "../cluster/failures/failure-targets.ts";
+import type { ScenarioModel } from "../cluster/model/model.ts";
+import { modelForPolicy } from "../cluster/under-policy.ts";
+import { lossName } from "../outages/survivals.ts";
+import { PlanCluster } from "../placement/pools/plan-cluster.ts";
+import { loadPolicy } from "../policies/load.ts";
+import { registryWith } from "../policies/registry.ts";
+import { classifyFailure } from "../scenario/failure-classes.ts";
+import type { Objective } from "../scenario/objectives.ts";
+import { placeOf } from "./planned-drains.ts";
 
 /**
  * `all` has each lasting loss of the scenario, and `strict` those after which no pod may stay Pending. The result is

@@ -1,21 +1,21 @@
 /** Challenges a plan for several pools. assessment/plan/refutation.ts decides what the risks mean for it. */
 
-import type { Risk } from "../assessment/challenge/risks.js";
-import { ampleCounts } from "../assessment/plan/excuses.js";
-import { concludeForPools } from "../assessment/plan/refutation.js";
-import { BadInput } from "../experiments/input/bad-input.js";
-import type { Counts } from "../placement/pools/counts.js";
-import { type PlannedCounts, type PlanPromise, plannedPools } from "./planned.js";
+import type { Risk } from "../assessment/challenge/risks.ts";
+import { ampleCounts } from "../assessment/plan/excuses.ts";
+import { concludeForPools } from "../assessment/plan/refutation.ts";
+import { BadInput } from "../experiments/input/bad-input.ts";
+import type { Counts } from "../placement/pools/counts.ts";
+import { type PlannedCounts, type PlanPromise, plannedPools } from "./planned.ts";
 import {
   type ChallengeContext,
   challengePlanned,
   type PlanRisks,
   REFUTED_TEXT,
   refutingRisks,
-} from "./risks.js";
-import type { PlanSetup } from "./setup.js";
-import { sizingOf } from "./sizing.js";
-import type { Proof } from "./verifier.js";
+} from "./risks.ts";
+import type { PlanSetup } from "./setup.ts";
+import { sizingOf } from "./sizing.ts";
+import type { Proof } from "./verifier.ts";
 
 /** Returns a failed proof if a new cluster on these nodes can miss what the plan promises. */
 export type Refute = (counts: Counts, passed: Partial<PlannedCounts>) => Promise<Proof | undefined>;

@@ -1,22 +1,22 @@
 /** The pools that a plan sizes, with their limits and prices. */
 
-import { sumOf } from "../base/units/lists.js";
-import { clustersOf } from "../cluster/model/clusters.js";
-import type { Model } from "../cluster/model/model.js";
-import { controlPlanePricePerHour, externalPricePerHour } from "../cluster/model/prices.js";
-import { BadInput } from "../experiments/input/bad-input.js";
-import type { OpenedScenario } from "../experiments/input/open-scenario.js";
-import { isControlPlaneRole } from "../kube/api/well-known.js";
-import type { PriceList } from "../kube/machines/prices.js";
-import type { Survival } from "../outages/survivals.js";
-import { type Counts, centreOfPool } from "../placement/pools/counts.js";
-import { priceOfPool, typeOfPool } from "../scenario/compile/machines.js";
-import { hourlyPurchasePriceOf, ownPriceOf } from "../scenario/procurement.js";
-import type { Scenario } from "../scenario/schema/scenario.js";
-import type { NodePoolInput } from "../scenario/schema/topology.js";
-import type { PlanOptions } from "./plan-options.js";
-import type { SearchPool } from "./search/space.js";
-import { machineOf } from "./variant.js";
+import { sumOf } from "../base/units/lists.ts";
+import { clustersOf } from "../cluster/model/clusters.ts";
+import type { Model } from "../cluster/model/model.ts";
+import { controlPlanePricePerHour, externalPricePerHour } from "../cluster/model/prices.ts";
+import { BadInput } from "../experiments/input/bad-input.ts";
+import type { OpenedScenario } from "../experiments/input/open-scenario.ts";
+import { isControlPlaneRole } from "../kube/api/well-known.ts";
+import type { PriceList } from "../kube/machines/prices.ts";
+import type { Survival } from "../outages/survivals.ts";
+import { type Counts, centreOfPool } from "../placement/pools/counts.ts";
+import { priceOfPool, typeOfPool } from "../scenario/compile/machines.ts";
+import { hourlyPurchasePriceOf, ownPriceOf } from "../scenario/procurement.ts";
+import type { Scenario } from "../scenario/schema/scenario.ts";
+import type { NodePoolInput } from "../scenario/schema/topology.ts";
+import type { PlanOptions } from "./plan-options.ts";
+import type { SearchPool } from "./search/space.ts";
+import { machineOf } from "./variant.ts";
 
 export interface PlanPool extends SearchPool {
   readonly group: string;

@@ -5,17 +5,17 @@
  * with one node fewer, to see whether a pool can shrink.
  */
 
-import { isDeepEqual } from "../base/units/plain-data.js";
-import { lossName } from "../outages/survivals.js";
-import { type Counts, centreOfPool } from "../placement/pools/counts.js";
-import type { FitResult } from "../placement/pools/plan-cluster.js";
-import { bottlenecksText, type ReplicaBottleneck } from "./bottlenecks.js";
-import type { Planner } from "./plan.js";
-import type { Refute } from "./pool-risks.js";
-import { moved, movesOf } from "./search/candidates.js";
-import type { CountSearchResult } from "./search/search.js";
-import { admits, costOf, countsOf, groupsOf, pointOf, supplyOf } from "./search/space.js";
-import type { Proof, Verification, Verifier } from "./verifier.js";
+import { isDeepEqual } from "../base/units/plain-data.ts";
+import { lossName } from "../outages/survivals.ts";
+import { type Counts, centreOfPool } from "../placement/pools/counts.ts";
+import type { FitResult } from "../placement/pools/plan-cluster.ts";
+import { bottlenecksText, type ReplicaBottleneck } from "./bottlenecks.ts";
+import type { Planner } from "./plan.ts";
+import type { Refute } from "./pool-risks.ts";
+import { moved, movesOf } from "./search/candidates.ts";
+import type { CountSearchResult } from "./search/search.ts";
+import { admits, costOf, countsOf, groupsOf, pointOf, supplyOf } from "./search/space.ts";
+import type { Proof, Verification, Verifier } from "./verifier.ts";
 
 export interface ProofResult extends Verification {
   /** The counts that were simulated last. */

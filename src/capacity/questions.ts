@@ -3,15 +3,15 @@
  * extra replicas and placement constraints cost.
  */
 
-import { BadInput, unknownName } from "../experiments/input/bad-input.js";
-import type { Counts } from "../placement/pools/counts.js";
-import type { PlanCluster } from "../placement/pools/plan-cluster.js";
-import { headroomFor, nextPods } from "../snapshot/headroom.js";
-import { Planner } from "./plan.js";
-import type { PlanOptions } from "./plan-options.js";
-import { priceOfReplica, type ReplicaPrice } from "./replicas.js";
-import { withoutRules } from "./rules.js";
-import type { CountSearchResult } from "./search/search.js";
+import { BadInput, unknownName } from "../experiments/input/bad-input.ts";
+import type { Counts } from "../placement/pools/counts.ts";
+import type { PlanCluster } from "../placement/pools/plan-cluster.ts";
+import { headroomFor, nextPods } from "../snapshot/headroom.ts";
+import { Planner } from "./plan.ts";
+import type { PlanOptions } from "./plan-options.ts";
+import { priceOfReplica, type ReplicaPrice } from "./replicas.ts";
+import { withoutRules } from "./rules.ts";
+import type { CountSearchResult } from "./search/search.ts";
 
 export interface PlanAnswers {
   readonly headroom?: readonly {

@@ -5,17 +5,17 @@
  * Removing one therefore starts from the pods as they are written, and enforces the other rules again. For example, two
  * rules that both keep `pay` apart from `guest` give one anti-affinity term, which stays until both are removed.
  */
-import { isDeepEqual } from "../base/units/plain-data.js";
-import { Enforcement } from "../cluster/isolation/rules/enforce.js";
-import { taintOf } from "../cluster/isolation/rules/fields.js";
-import type { IsolationDemand, IsolationRule } from "../cluster/isolation/rules/rules.js";
-import { WorkloadResolver, workloadsOf } from "../cluster/isolation/rules/workloads.js";
-import type { Model, PolicyModel } from "../cluster/model/model.js";
-import type { KubernetesObject } from "../kube/api/objects.js";
-import type { PodSpec } from "../kube/api/pods.js";
-import { podSpecOf, subjectOf, withPodSpec } from "../kube/rules/workload-kinds.js";
-import type { PlanCluster } from "../placement/pools/plan-cluster.js";
-import { hasRequiredSpread, withPreferredSpread } from "./rules.js";
+import { isDeepEqual } from "../base/units/plain-data.ts";
+import { Enforcement } from "../cluster/isolation/rules/enforce.ts";
+import { taintOf } from "../cluster/isolation/rules/fields.ts";
+import type { IsolationDemand, IsolationRule } from "../cluster/isolation/rules/rules.ts";
+import { WorkloadResolver, workloadsOf } from "../cluster/isolation/rules/workloads.ts";
+import type { Model, PolicyModel } from "../cluster/model/model.ts";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import type { PodSpec } from "../kube/api/pods.ts";
+import { podSpecOf, subjectOf, withPodSpec } from "../kube/rules/workload-kinds.ts";
+import type { PlanCluster } from "../placement/pools/plan-cluster.ts";
+import { hasRequiredSpread, withPreferredSpread } from "./rules.ts";
 
 /** An entry of `spec.isolation`, or the required pod anti-affinity or topology spread in a workload's manifest. */
 export interface RemovableRule {

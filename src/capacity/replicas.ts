@@ -2,11 +2,11 @@
  * The cost of more replicas of a workload. The first few are free because they fit into spare capacity;
  * further ones need more nodes.
  */
-import type { KubernetesObject } from "../kube/api/objects.js";
-import { isScalable } from "../kube/rules/workload-kinds.js";
-import type { Counts } from "../placement/pools/counts.js";
-import { headroomFor, nextPods } from "../snapshot/headroom.js";
-import { Planner } from "./plan.js";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import { isScalable } from "../kube/rules/workload-kinds.ts";
+import type { Counts } from "../placement/pools/counts.ts";
+import { headroomFor, nextPods } from "../snapshot/headroom.ts";
+import { Planner } from "./plan.ts";
 
 export interface ReplicaPrice {
   readonly workload: string;

@@ -7,16 +7,16 @@
  * nodes must cover the weight of the pods.
  */
 
-import { qualifiedName } from "../base/metrics/subject.js";
-import { type TopologyTerms, termFor } from "../base/topology-terms.js";
-import { lossName, type NamedLoss, placeOfLoss, type Survival } from "../outages/survivals.js";
-import type { Counts } from "../placement/pools/counts.js";
-import { copiesIn, type Demand, type DemandClass, type Supplier } from "../placement/pools/demand.js";
-import { domainsNeeded, type RuleExposure } from "../placement/pools/gathering.js";
-import type { FitResult } from "../placement/pools/plan-cluster.js";
-import { LABEL_REGION, LABEL_ZONE } from "../topology/topology.js";
-import { lossText } from "./detail-text.js";
-import { pointOf, type SearchPool, type SupplyRequirement, supplyOf } from "./search/space.js";
+import { qualifiedName } from "../base/metrics/subject.ts";
+import { type TopologyTerms, termFor } from "../base/topology-terms.ts";
+import { lossName, type NamedLoss, placeOfLoss, type Survival } from "../outages/survivals.ts";
+import type { Counts } from "../placement/pools/counts.ts";
+import { copiesIn, type Demand, type DemandClass, type Supplier } from "../placement/pools/demand.ts";
+import { domainsNeeded, type RuleExposure } from "../placement/pools/gathering.ts";
+import type { FitResult } from "../placement/pools/plan-cluster.ts";
+import { LABEL_REGION, LABEL_ZONE } from "../topology/topology.ts";
+import { lossText } from "./detail-text.ts";
+import { pointOf, type SearchPool, type SupplyRequirement, supplyOf } from "./search/space.ts";
 
 export interface BoundInput {
   readonly demand: Demand;

@@ -1,23 +1,23 @@
 /** Assesses the placements of a plan's `planned.yaml`, because its own trials have had only a few. */
 
 import { join, resolve } from "node:path";
-import { challengeAlone } from "../assessment/assess.js";
-import { decidingMisses, type Risk } from "../assessment/challenge/risks.js";
-import { type WitnessBases, witnessOf } from "../assessment/challenge/witness-scenario.js";
-import type { ChallengeDepth } from "../assessment/depth.js";
-import type { PlanChallenge } from "../assessment/plan/refutation.js";
-import { resultInNewCluster } from "../assessment/plan/refutation.js";
-import { present } from "../base/assert.js";
-import { commandLine } from "../base/command-line.js";
-import { type OpenedScenario, openScenario } from "../experiments/input/open-scenario.js";
-import type { ScenarioOptions } from "../experiments/input/options.js";
-import { withWholeObjects } from "../experiments/input/scenario-file.js";
-import { portableText } from "../experiments/results/portable-scenario.js";
-import { compileWithFailures } from "../outages/compile-failures.js";
-import { pathBeside, pathFrom, relativePath } from "../scenario/paths.js";
-import { sourceEntries } from "../scenario/rendered-sources.js";
-import { PLAN_FILES, type PlanFolder } from "./plan-folder.js";
-import { type PlanHooks, PlanStopped, poolOf } from "./plan-options.js";
+import { challengeAlone } from "../assessment/assess.ts";
+import { decidingMisses, type Risk } from "../assessment/challenge/risks.ts";
+import { type WitnessBases, witnessOf } from "../assessment/challenge/witness-scenario.ts";
+import type { ChallengeDepth } from "../assessment/depth.ts";
+import type { PlanChallenge } from "../assessment/plan/refutation.ts";
+import { resultInNewCluster } from "../assessment/plan/refutation.ts";
+import { present } from "../base/assert.ts";
+import { commandLine } from "../base/command-line.ts";
+import { type OpenedScenario, openScenario } from "../experiments/input/open-scenario.ts";
+import type { ScenarioOptions } from "../experiments/input/options.ts";
+import { withWholeObjects } from "../experiments/input/scenario-file.ts";
+import { portableText } from "../experiments/results/portable-scenario.ts";
+import { compileWithFailures } from "../outages/compile-failures.ts";
+import { pathBeside, pathFrom, relativePath } from "../scenario/paths.ts";
+import { sourceEntries } from "../scenario/rendered-sources.ts";
+import { PLAN_FILES, type PlanFolder } from "./plan-folder.ts";
+import { type PlanHooks, PlanStopped, poolOf } from "./plan-options.ts";
 
 export interface PlanRisks extends PlanChallenge {
   readonly bases: WitnessBases;

@@ -13,14 +13,14 @@
  * plan has 12 nodes, and 3 without any rule. The spread constraints can be put back. Removing either anti-affinity saves
  * nothing, so the answer is that both together cost 9 nodes.
  */
-import { sumOf } from "../base/units/lists.js";
-import type { Counts } from "../placement/pools/counts.js";
-import { poolsFrom } from "./months/schedule.js";
-import { Planner } from "./plan.js";
-import type { PlanTotals } from "./plan-totals.js";
-import { type PlanPool, workersIn } from "./pools.js";
-import type { RemovableRule, RemovableRules } from "./removable-rules.js";
-import { costOf, EPSILON, groupsOf, pointOf } from "./search/space.js";
+import { sumOf } from "../base/units/lists.ts";
+import type { Counts } from "../placement/pools/counts.ts";
+import { poolsFrom } from "./months/schedule.ts";
+import { Planner } from "./plan.ts";
+import type { PlanTotals } from "./plan-totals.ts";
+import { type PlanPool, workersIn } from "./pools.ts";
+import type { RemovableRule, RemovableRules } from "./removable-rules.ts";
+import { costOf, EPSILON, groupsOf, pointOf } from "./search/space.ts";
 
 /** The cheapest nodes that were found by placement. */
 export interface PlacedNodes {

@@ -1,9 +1,9 @@
 /**
  * Removes the placement rules of workloads, so that a capacity plan can show how much they cost in nodes.
  */
-import type { KubernetesObject } from "../kube/api/objects.js";
-import type { PodSpec } from "../kube/api/pods.js";
-import { isWorkload } from "../kube/rules/workload-kinds.js";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import type { PodSpec } from "../kube/api/pods.ts";
+import { isWorkload } from "../kube/rules/workload-kinds.ts";
 
 /**
  * Returns the objects with one workload (`namespace/name`) relaxed: its spread constraints become

@@ -3,28 +3,28 @@
  * of a scenario are replaced by pools of similar nodes, and all pods are scheduled again.
  */
 import { dirname, join, relative } from "node:path";
-import { formatDuration } from "../base/units/time.js";
-import { nameOfPath } from "../experiments/import/names.js";
-import { BadInput, stopOrWarn, type Warn } from "../experiments/input/bad-input.js";
-import { kindOfFile } from "../experiments/input/file-kind.js";
-import { userFiles } from "../experiments/input/files.js";
-import type { OpenedScenario } from "../experiments/input/open-scenario.js";
-import { writtenSnapshot } from "../experiments/input/written-manifests.js";
-import { Problems } from "../kube/read/problems.js";
-import { readSnapshotFiles } from "../kube/read/snapshot.js";
-import { writeYaml } from "../kube/read/yaml.js";
-import { compileWithFailures } from "../outages/compile-failures.js";
-import { clusterFacts, warmUpFor } from "../scenario/init/facts.js";
-import { scenarioData } from "../scenario/init/fields.js";
-import { MANIFESTS_FOLDER } from "../scenario/init/snapshot.js";
-import { pooledCluster, snapshotPlanSpec } from "../scenario/init/snapshot-pools.js";
-import { SCENARIO_FILE } from "../scenario/init/starter.js";
-import { runTrial, TRIAL_US } from "../scenario/init/trial.js";
-import { isScenario } from "../snapshot/queries/scenario-snapshot.js";
-import { CONVERTED_FOLDER, type PlanFolder } from "./plan-folder.js";
-import type { PlanOptions } from "./plan-options.js";
-import { poolsOf } from "./pools.js";
-import { withCounts, withScenario } from "./variant.js";
+import { formatDuration } from "../base/units/time.ts";
+import { nameOfPath } from "../experiments/import/names.ts";
+import { BadInput, stopOrWarn, type Warn } from "../experiments/input/bad-input.ts";
+import { kindOfFile } from "../experiments/input/file-kind.ts";
+import { userFiles } from "../experiments/input/files.ts";
+import type { OpenedScenario } from "../experiments/input/open-scenario.ts";
+import { writtenSnapshot } from "../experiments/input/written-manifests.ts";
+import { Problems } from "../kube/read/problems.ts";
+import { readSnapshotFiles } from "../kube/read/snapshot.ts";
+import { writeYaml } from "../kube/read/yaml.ts";
+import { compileWithFailures } from "../outages/compile-failures.ts";
+import { clusterFacts, warmUpFor } from "../scenario/init/facts.ts";
+import { scenarioData } from "../scenario/init/fields.ts";
+import { MANIFESTS_FOLDER } from "../scenario/init/snapshot.ts";
+import { pooledCluster, snapshotPlanSpec } from "../scenario/init/snapshot-pools.ts";
+import { SCENARIO_FILE } from "../scenario/init/starter.ts";
+import { runTrial, TRIAL_US } from "../scenario/init/trial.ts";
+import { isScenario } from "../snapshot/queries/scenario-snapshot.ts";
+import { CONVERTED_FOLDER, type PlanFolder } from "./plan-folder.ts";
+import type { PlanOptions } from "./plan-options.ts";
+import { poolsOf } from "./pools.ts";
+import { withCounts, withScenario } from "./variant.ts";
 
 /** If `file` is a cluster snapshot, writes a scenario for it into the results folder, and returns its path. */
 export function scenarioOfSnapshot(file: string, folder: PlanFolder, warn: Warn): string | undefined {

@@ -1,12 +1,12 @@
 /** Scales workloads to a higher or lower load, for `--growth`, `--forecast` and `--scale-fixed`. */
-import { withMoreWork } from "../cluster/load/rules/cost.js";
-import type { Model } from "../cluster/model/model.js";
-import { requestRates, workloadsBehind } from "../cluster/model/request-rates.js";
-import type { ResourceRequirements } from "../kube/api/containers.js";
-import type { ResourceList } from "../kube/api/metadata.js";
-import type { KubernetesObject } from "../kube/api/objects.js";
-import type { PodSpec } from "../kube/api/pods.js";
-import type { WorkloadObject } from "../kube/api/workloads.js";
+import { withMoreWork } from "../cluster/load/rules/cost.ts";
+import type { Model } from "../cluster/model/model.ts";
+import { requestRates, workloadsBehind } from "../cluster/model/request-rates.ts";
+import type { ResourceRequirements } from "../kube/api/containers.ts";
+import type { ResourceList } from "../kube/api/metadata.ts";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import type { PodSpec } from "../kube/api/pods.ts";
+import type { WorkloadObject } from "../kube/api/workloads.ts";
 import {
   isScalable,
   isWorkload,
@@ -15,8 +15,8 @@ import {
   subjectOf,
   withSize,
   workloadSize,
-} from "../kube/rules/workload-kinds.js";
-import type { PlanCluster } from "../placement/pools/plan-cluster.js";
+} from "../kube/rules/workload-kinds.ts";
+import type { PlanCluster } from "../placement/pools/plan-cluster.ts";
 
 export type Workloads = Pick<Model, "objects" | "applications" | "unreplicatedStores">;
 

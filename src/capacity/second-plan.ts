@@ -4,31 +4,31 @@
  * passes its confirmation (savings/confirmation.ts).
  */
 
-import { present } from "../base/assert.js";
-import { FIX_FILES } from "../experiments/results/fix-file-names.js";
-import type { Change } from "../remedies/fixes/fix.js";
-import { preemptedBy } from "../remedies/fixes/priority.js";
-import type { FieldEdit, Solution } from "../remedies/improvements/types.js";
-import { type ExcessCause, excessCauseOf } from "../remedies/list/savings.js";
-import { type FixPatch, fixPatch, patchFields } from "../remedies/patch/fix-files.js";
-import { mayWrite, type Question } from "../remedies/safety.js";
-import { sourcePatchOf } from "../repository/fixes/scenario-writer.js";
-import type { SimulatorSetup } from "./loss-simulator.js";
-import { supplyPools } from "./months/procurement.js";
-import { countsBy, leftOfToday, minimumOf } from "./months/supply.js";
-import { Timeline } from "./months/timeline.js";
-import type { MultiPoolPlan } from "./multi-pool-report.js";
-import { Planner } from "./plan.js";
-import { isAborted, PlanStopped } from "./plan-options.js";
-import type { PlanTotals } from "./plan-totals.js";
-import type { PlannedFile } from "./planned.js";
-import type { PlanPool } from "./pools.js";
-import type { ChallengeContext } from "./risks.js";
-import { cheapestConfirmed, cheapestOf, SavingCandidates } from "./savings/candidates.js";
-import { type ConfirmedSaving, savingConfirmation } from "./savings/confirmation.js";
-import { type Excess, excessOf, type Plannable, savesEnough } from "./savings/excess.js";
-import type { Saving } from "./savings/saving-trials.js";
-import type { PlanSetup } from "./setup.js";
+import { present } from "../base/assert.ts";
+import { FIX_FILES } from "../experiments/results/fix-file-names.ts";
+import type { Change } from "../remedies/fixes/fix.ts";
+import { preemptedBy } from "../remedies/fixes/priority.ts";
+import type { FieldEdit, Solution } from "../remedies/improvements/types.ts";
+import { type ExcessCause, excessCauseOf } from "../remedies/list/savings.ts";
+import { type FixPatch, fixPatch, patchFields } from "../remedies/patch/fix-files.ts";
+import { mayWrite, type Question } from "../remedies/safety.ts";
+import { sourcePatchOf } from "../repository/fixes/scenario-writer.ts";
+import type { SimulatorSetup } from "./loss-simulator.ts";
+import { supplyPools } from "./months/procurement.ts";
+import { countsBy, leftOfToday, minimumOf } from "./months/supply.ts";
+import { Timeline } from "./months/timeline.ts";
+import type { MultiPoolPlan } from "./multi-pool-report.ts";
+import { Planner } from "./plan.ts";
+import { isAborted, PlanStopped } from "./plan-options.ts";
+import type { PlanTotals } from "./plan-totals.ts";
+import type { PlannedFile } from "./planned.ts";
+import type { PlanPool } from "./pools.ts";
+import type { ChallengeContext } from "./risks.ts";
+import { cheapestConfirmed, cheapestOf, SavingCandidates } from "./savings/candidates.ts";
+import { type ConfirmedSaving, savingConfirmation } from "./savings/confirmation.ts";
+import { type Excess, excessOf, type Plannable, savesEnough } from "./savings/excess.ts";
+import type { Saving } from "./savings/saving-trials.ts";
+import type { PlanSetup } from "./setup.ts";
 
 export interface SecondPlan extends Pick<Solution, "patch" | "byHand"> {
   readonly changes: readonly PlanChange[];

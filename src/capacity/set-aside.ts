@@ -1,7 +1,7 @@
 /** The objectives that a plan may miss, because today's nodes miss them, and twice the planned nodes too. */
-import type { SetAside } from "../assessment/plan/loss.js";
-import { compileObjectives, type Objective, objectiveKey } from "../scenario/objectives.js";
-import type { ObjectiveInput } from "../scenario/schema/scenario.js";
+import type { SetAside } from "../assessment/plan/loss.ts";
+import { compileObjectives, type Objective, objectiveKey } from "../scenario/objectives.ts";
+import type { ObjectiveInput } from "../scenario/schema/scenario.ts";
 
 export function objectiveName({ metric, of }: Objective): string {
   return of === "cluster" ? metric : `${metric} of ${of}`;

@@ -1,34 +1,34 @@
 /** Prepares a multi-pool plan: its pools and prices, its workloads, and the models for placement and simulation. */
 
-import type { Assumption } from "../base/assumption.js";
-import type { InputMessage } from "../base/problem.js";
-import { clustersOf } from "../cluster/model/clusters.js";
-import type { Model, PolicyModel } from "../cluster/model/model.js";
-import { modelForPolicy } from "../cluster/under-policy.js";
-import { BadInput } from "../experiments/input/bad-input.js";
-import type { OpenedScenario } from "../experiments/input/open-scenario.js";
-import { subjectOf } from "../kube/rules/workload-kinds.js";
-import { compileWithFailures } from "../outages/compile-failures.js";
-import type { Counts } from "../placement/pools/counts.js";
-import { PlanCluster, type PlanClusterOptions } from "../placement/pools/plan-cluster.js";
-import { PlanClusters, partialLosses, scaledUp } from "../placement/pools/plan-clusters.js";
-import { replicaRules } from "../placement/pools/replica-rules.js";
-import { loadPolicy } from "../policies/load.js";
-import { registryWith } from "../policies/registry.js";
-import { assumedDisks } from "../scenario/compile/assumed-disks.js";
-import { hasAssumedObjectives } from "../scenario/init/parts/traffic.js";
-import { hasSeveralClusters } from "../scenario/schema/clusters.js";
-import type { Scenario } from "../scenario/schema/scenario.js";
-import { replicasToday } from "./autoscaled-replicas.js";
-import { currencyOf, pricesOf, withCandidates } from "./machine-choice.js";
-import { loadUsage } from "./measured-use.js";
-import type { PlanTask } from "./plan.js";
-import type { PlanOptions } from "./plan-options.js";
-import { allowedPending, requiredSurvivals } from "./plan-requirements.js";
-import { currentCounts, keepsZones, type PlanPool, searchPools } from "./pools.js";
-import { type Sizing, type SizingOptions, sizingOf } from "./sizing.js";
-import { uncountedOf } from "./uncounted.js";
-import { withCounts, withScenario } from "./variant.js";
+import type { Assumption } from "../base/assumption.ts";
+import type { InputMessage } from "../base/problem.ts";
+import { clustersOf } from "../cluster/model/clusters.ts";
+import type { Model, PolicyModel } from "../cluster/model/model.ts";
+import { modelForPolicy } from "../cluster/under-policy.ts";
+import { BadInput } from "../experiments/input/bad-input.ts";
+import type { OpenedScenario } from "../experiments/input/open-scenario.ts";
+import { subjectOf } from "../kube/rules/workload-kinds.ts";
+import { compileWithFailures } from "../outages/compile-failures.ts";
+import type { Counts } from "../placement/pools/counts.ts";
+import { PlanCluster, type PlanClusterOptions } from "../placement/pools/plan-cluster.ts";
+import { PlanClusters, partialLosses, scaledUp } from "../placement/pools/plan-clusters.ts";
+import { replicaRules } from "../placement/pools/replica-rules.ts";
+import { loadPolicy } from "../policies/load.ts";
+import { registryWith } from "../policies/registry.ts";
+import { assumedDisks } from "../scenario/compile/assumed-disks.ts";
+import { hasAssumedObjectives } from "../scenario/init/parts/traffic.ts";
+import { hasSeveralClusters } from "../scenario/schema/clusters.ts";
+import type { Scenario } from "../scenario/schema/scenario.ts";
+import { replicasToday } from "./autoscaled-replicas.ts";
+import { currencyOf, pricesOf, withCandidates } from "./machine-choice.ts";
+import { loadUsage } from "./measured-use.ts";
+import type { PlanTask } from "./plan.ts";
+import type { PlanOptions } from "./plan-options.ts";
+import { allowedPending, requiredSurvivals } from "./plan-requirements.ts";
+import { currentCounts, keepsZones, type PlanPool, searchPools } from "./pools.ts";
+import { type Sizing, type SizingOptions, sizingOf } from "./sizing.ts";
+import { uncountedOf } from "./uncounted.ts";
+import { withCounts, withScenario } from "./variant.ts";
 
 export interface PlanSetup {
   /** The scenario that is simulated, which includes the pools of the candidate machine types. */

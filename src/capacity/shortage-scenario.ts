@@ -1,9 +1,9 @@
 /** Writes the scenario with which `seatrial run` repeats a shortage that placement has found. */
-import { formatDuration } from "../base/units/time.js";
-import type { Model } from "../cluster/model/model.js";
-import type { PinnedShortage } from "../placement/pools/shortage.js";
-import type { Scenario } from "../scenario/schema/scenario.js";
-import { lossUs } from "./variant.js";
+import { formatDuration } from "../base/units/time.ts";
+import type { Model } from "../cluster/model/model.ts";
+import type { PinnedShortage } from "../placement/pools/shortage.ts";
+import type { Scenario } from "../scenario/schema/scenario.ts";
+import { lossUs } from "./variant.ts";
 
 /** `planned` has the counts. Of its actors, only those of the user's scenario `given` stay, and the shortage has its own drains. */
 export function withShortage(

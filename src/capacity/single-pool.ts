@@ -4,65 +4,65 @@
  */
 
 import { join } from "node:path";
-import { canChallenge, lacksFixedTimes } from "../assessment/challenge/scope.js";
-import { choose } from "../assessment/choice/choose.js";
-import type { FailureSummaryRow, Undecided } from "../assessment/judgement/certainty.js";
-import type { Judgement } from "../assessment/judgement/judge.js";
-import { missingChallenge, type Reason } from "../assessment/judgement/reasons.js";
-import { fails } from "../assessment/label.js";
-import { unmetHarms } from "../assessment/plan/loss.js";
-import { distinctWarnings } from "../assessment/plan/reasons.js";
-import { isRefuted } from "../assessment/plan/refutation.js";
-import { present } from "../base/assert.js";
-import type { Replication } from "../base/metrics/replication.js";
-import { assumptionPhrases } from "../base/released-assumptions.js";
-import { VERSION } from "../base/version.js";
-import type { ScenarioModel } from "../cluster/model/model.js";
-import { BadInput, formatMessage, stopOnErrors } from "../experiments/input/bad-input.js";
+import { canChallenge, lacksFixedTimes } from "../assessment/challenge/scope.ts";
+import { choose } from "../assessment/choice/choose.ts";
+import type { FailureSummaryRow, Undecided } from "../assessment/judgement/certainty.ts";
+import type { Judgement } from "../assessment/judgement/judge.ts";
+import { missingChallenge, type Reason } from "../assessment/judgement/reasons.ts";
+import { fails } from "../assessment/label.ts";
+import { unmetHarms } from "../assessment/plan/loss.ts";
+import { distinctWarnings } from "../assessment/plan/reasons.ts";
+import { isRefuted } from "../assessment/plan/refutation.ts";
+import { present } from "../base/assert.ts";
+import type { Replication } from "../base/metrics/replication.ts";
+import { assumptionPhrases } from "../base/released-assumptions.ts";
+import { VERSION } from "../base/version.ts";
+import type { ScenarioModel } from "../cluster/model/model.ts";
+import { BadInput, formatMessage, stopOnErrors } from "../experiments/input/bad-input.ts";
 import {
   checkPool,
   type OpenedScenario,
   repeatCommand,
   replayCommand,
-} from "../experiments/input/open-scenario.js";
-import { inputsOfScenario } from "../experiments/input/provenance.js";
-import { MANIFEST_FILE, writeCollectingErrors, writeRunFiles } from "../experiments/results/csv.js";
+} from "../experiments/input/open-scenario.ts";
+import { inputsOfScenario } from "../experiments/input/provenance.ts";
+import { MANIFEST_FILE, writeCollectingErrors, writeRunFiles } from "../experiments/results/csv.ts";
 import {
   type Claim,
   checkClaim,
   makeFolder,
   type ResultsFolder,
-} from "../experiments/results/results-folder.js";
-import { scenarioTableNames } from "../experiments/results/scenario-tables.js";
-import type { ExperimentResult } from "../experiments/runner/experiment.js";
-import type { Verdict } from "../experiments/runner/objectives.js";
-import { fileSource } from "../kube/read/files.js";
-import { formatProblem, Problems } from "../kube/read/problems.js";
-import { compileWithFailures } from "../outages/compile-failures.js";
-import type { CalleeOutage } from "../outages/types.js";
-import type { Counts } from "../placement/pools/counts.js";
-import type { FitResult } from "../placement/pools/plan-cluster.js";
-import type { BindingConstraint } from "../report/phrases/constraints.js";
-import { harmText } from "../report/phrases/harms.js";
-import type { PlanRange } from "../scenario/compile/compile.js";
-import type { Objective } from "../scenario/objectives.js";
-import { assessCounts } from "./assess-counts.js";
-import { type CapacityResult, type CountCheck, type Evaluation, findCapacity } from "./bisection.js";
-import { objectivesText } from "./detail-text.js";
-import { autoscaledReplicas } from "./findings.js";
-import { headroomOf, type PlanHeadroom } from "./headroom.js";
-import { inputsOf } from "./inputs.js";
-import { currencyOf, pricesOf } from "./machine-choice.js";
-import { bindingOfRuns } from "./pending.js";
-import { unpricedAssumptions } from "./plan-assumptions.js";
-import type { PlanFolder } from "./plan-folder.js";
-import type { PlanJournal } from "./plan-journal.js";
-import type { PlanHooks, PlanOptions, PlanResult } from "./plan-options.js";
-import { plannedPool } from "./planned.js";
-import { type PoolCosts, poolCostsOf } from "./pool-costs.js";
-import { poolPlacement } from "./pool-placement.js";
-import { currentCounts, type PricedPools, searchPools } from "./pools.js";
-import { RemovableRules } from "./removable-rules.js";
+} from "../experiments/results/results-folder.ts";
+import { scenarioTableNames } from "../experiments/results/scenario-tables.ts";
+import type { ExperimentResult } from "../experiments/runner/experiment.ts";
+import type { Verdict } from "../experiments/runner/objectives.ts";
+import { fileSource } from "../kube/read/files.ts";
+import { formatProblem, Problems } from "../kube/read/problems.ts";
+import { compileWithFailures } from "../outages/compile-failures.ts";
+import type { CalleeOutage } from "../outages/types.ts";
+import type { Counts } from "../placement/pools/counts.ts";
+import type { FitResult } from "../placement/pools/plan-cluster.ts";
+import type { BindingConstraint } from "../report/phrases/constraints.ts";
+import { harmText } from "../report/phrases/harms.ts";
+import type { PlanRange } from "../scenario/compile/compile.ts";
+import type { Objective } from "../scenario/objectives.ts";
+import { assessCounts } from "./assess-counts.ts";
+import { type CapacityResult, type CountCheck, type Evaluation, findCapacity } from "./bisection.ts";
+import { objectivesText } from "./detail-text.ts";
+import { autoscaledReplicas } from "./findings.ts";
+import { headroomOf, type PlanHeadroom } from "./headroom.ts";
+import { inputsOf } from "./inputs.ts";
+import { currencyOf, pricesOf } from "./machine-choice.ts";
+import { bindingOfRuns } from "./pending.ts";
+import { unpricedAssumptions } from "./plan-assumptions.ts";
+import type { PlanFolder } from "./plan-folder.ts";
+import type { PlanJournal } from "./plan-journal.ts";
+import type { PlanHooks, PlanOptions, PlanResult } from "./plan-options.ts";
+import { plannedPool } from "./planned.ts";
+import { type PoolCosts, poolCostsOf } from "./pool-costs.ts";
+import { poolPlacement } from "./pool-placement.ts";
+import { currentCounts, type PricedPools, searchPools } from "./pools.ts";
+import { RemovableRules } from "./removable-rules.ts";
 import {
   type ChallengeContext,
   challengePlanned,
@@ -71,8 +71,8 @@ import {
   type RunnableText,
   refutingRisks,
   saveRefutation,
-} from "./risks.js";
-import { afterAutoscaling } from "./scaling.js";
+} from "./risks.ts";
+import { afterAutoscaling } from "./scaling.ts";
 
 /** The result of simulating one node count. */
 interface CountVerdict extends CountCheck {

@@ -7,10 +7,10 @@
  * The search here begins with today's types. It then takes one pool after the other and tries each of its types, while the other
  * pools keep the best nodes so far. For example, `apps` with 8 types and `gpu` with 2 take 10 small searches, and not 16.
  */
-import type { Counts } from "../placement/pools/counts.js";
-import type { Planner } from "./plan.js";
-import type { CountSearchResult } from "./search/search.js";
-import { equalSizes, type SearchPool } from "./search/space.js";
+import type { Counts } from "../placement/pools/counts.ts";
+import type { Planner } from "./plan.ts";
+import type { CountSearchResult } from "./search/search.ts";
+import { equalSizes, type SearchPool } from "./search/space.ts";
 
 /** Nodes that are enough by placement. */
 export interface PricedCounts {

@@ -1,9 +1,9 @@
 /** Finds how many nodes are needed with only one kind of node, in equal numbers in every zone. */
-import type { Counts } from "../placement/pools/counts.js";
-import type { Planner } from "./plan.js";
-import { type PlanPool, sizedPools } from "./pools.js";
-import { equalSizes, type SearchPool } from "./search/space.js";
-import { EQUAL_COUNTS_EFFORT, typeChoicesIn, withCount } from "./single-types.js";
+import type { Counts } from "../placement/pools/counts.ts";
+import type { Planner } from "./plan.ts";
+import { type PlanPool, sizedPools } from "./pools.ts";
+import { equalSizes, type SearchPool } from "./search/space.ts";
+import { EQUAL_COUNTS_EFFORT, typeChoicesIn, withCount } from "./single-types.ts";
 
 export interface SizeAnswer {
   /** The name of the pools, or the machine type if the plan chooses among types. */

@@ -9,17 +9,17 @@
  * `--load 3` it holds 20. A workload of 10 fixed replicas keeps them, unless `--scale-fixed` is given too.
  */
 
-import { type Assumption, assumed } from "../base/assumption.js";
-import { counted } from "../base/text-table.js";
-import type { Model } from "../cluster/model/model.js";
-import type { KubernetesObject } from "../kube/api/objects.js";
-import type { PodUsage } from "../kube/read/usage.js";
-import { keyOf } from "../kube/rules/snapshot/controllers.js";
-import { isScalable, podSpecOf, withPodSpec } from "../kube/rules/workload-kinds.js";
-import type { ProfileSpec } from "../policies/framework/profile-spec.js";
-import type { ReplicasToday } from "./autoscaled-replicas.js";
-import { autoscalersOf, type MeasuredSpecs, measuredSpecs } from "./measured-use.js";
-import { SYSTEM_NAMESPACE, scaleTraffic, scaleWorkloads } from "./scaling.js";
+import { type Assumption, assumed } from "../base/assumption.ts";
+import { counted } from "../base/text-table.ts";
+import type { Model } from "../cluster/model/model.ts";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import type { PodUsage } from "../kube/read/usage.ts";
+import { keyOf } from "../kube/rules/snapshot/controllers.ts";
+import { isScalable, podSpecOf, withPodSpec } from "../kube/rules/workload-kinds.ts";
+import type { ProfileSpec } from "../policies/framework/profile-spec.ts";
+import type { ReplicasToday } from "./autoscaled-replicas.ts";
+import { autoscalersOf, type MeasuredSpecs, measuredSpecs } from "./measured-use.ts";
+import { SYSTEM_NAMESPACE, scaleTraffic, scaleWorkloads } from "./scaling.ts";
 
 export interface SizingOptions {
   readonly hpaMax?: boolean | undefined;

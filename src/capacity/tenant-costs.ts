@@ -9,17 +9,17 @@
  * For example, a pool has 4 nodes of 4 cores and 16 GiB, at a price of 1 each. `shop` requests 6 cores, which is 1.5 nodes,
  * and `cache` 8 GiB, which is 0.5. They share the other 2 nodes as 1.5 and 0.5, and so cost 3 and 1.
  */
-import { present } from "../base/assert.js";
-import { sortTexts, sumOf } from "../base/units/lists.js";
-import { isDaemonPod } from "../placement/nodes.js";
-import type { Counts } from "../placement/pools/counts.js";
-import type { ResourceAmounts } from "../placement/pools/demand.js";
-import type { PlanCluster } from "../placement/pools/plan-cluster.js";
-import { costsOf } from "./months/costs.js";
-import type { MonthStep, Months } from "./months/schedule.js";
-import { nodeNamesOf } from "./node-sets.js";
-import type { PlanPool } from "./pools.js";
-import { costOf, pointOf } from "./search/space.js";
+import { present } from "../base/assert.ts";
+import { sortTexts, sumOf } from "../base/units/lists.ts";
+import { isDaemonPod } from "../placement/nodes.ts";
+import type { Counts } from "../placement/pools/counts.ts";
+import type { ResourceAmounts } from "../placement/pools/demand.ts";
+import type { PlanCluster } from "../placement/pools/plan-cluster.ts";
+import { costsOf } from "./months/costs.ts";
+import type { MonthStep, Months } from "./months/schedule.ts";
+import { nodeNamesOf } from "./node-sets.ts";
+import type { PlanPool } from "./pools.ts";
+import { costOf, pointOf } from "./search/space.ts";
 
 /** What one namespace costs in one pool. The costs have the unit of the pools' prices, and add up to the plan's. */
 export interface TenantCost {

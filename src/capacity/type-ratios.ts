@@ -9,11 +9,11 @@
  * much as 12 large ones. It then checks 11 and 1, 10 and 3, and so on, and continues with a lower budget from the first that is enough.
  */
 import { mean, pairs, range } from "d3-array";
-import { present } from "../base/assert.js";
-import type { Counts } from "../placement/pools/counts.js";
-import type { Planner } from "./plan.js";
-import { balanced, costOf, countsOf, EPSILON, pointOf, type SearchPool } from "./search/space.js";
-import { type PricedCounts, typeChoicesIn } from "./single-types.js";
+import { present } from "../base/assert.ts";
+import type { Counts } from "../placement/pools/counts.ts";
+import type { Planner } from "./plan.ts";
+import { balanced, costOf, countsOf, EPSILON, pointOf, type SearchPool } from "./search/space.ts";
+import { type PricedCounts, typeChoicesIn } from "./single-types.ts";
 
 /** The pools of one machine type in all zones. */
 type TypePools = readonly SearchPool[];

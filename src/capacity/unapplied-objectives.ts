@@ -12,14 +12,14 @@ import {
   isName,
   type NamedFailures,
   selects,
-} from "../base/failures/failure-selectors.js";
-import { METRICS } from "../base/metrics/metric-table.js";
-import type { OpenedScenario } from "../experiments/input/open-scenario.js";
-import { DATA_METRICS } from "../experiments/runner/objectives.js";
-import { SURVIVALS, type Survival } from "../outages/survivals.js";
-import { selectorsOf } from "../scenario/objectives.js";
-import type { ScenarioSpec } from "../scenario/schema/scenario.js";
-import { classifiedFailuresOf, selectorsInPlan } from "./variant.js";
+} from "../base/failures/failure-selectors.ts";
+import { METRICS } from "../base/metrics/metric-table.ts";
+import type { OpenedScenario } from "../experiments/input/open-scenario.ts";
+import { DATA_METRICS } from "../experiments/runner/objectives.ts";
+import { SURVIVALS, type Survival } from "../outages/survivals.ts";
+import { selectorsOf } from "../scenario/objectives.ts";
+import type { ScenarioSpec } from "../scenario/schema/scenario.ts";
+import { classifiedFailuresOf, selectorsInPlan } from "./variant.ts";
 
 export interface UnappliedObjectives {
   /** The metrics of the objectives that are meant to hold under a failure, if the plan has no loss. */

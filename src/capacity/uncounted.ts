@@ -1,17 +1,17 @@
 /** Finds what may need capacity in the cluster although a plan cannot count it. */
-import type { Model } from "../cluster/model/model.js";
-import type { OpenedScenario } from "../experiments/input/open-scenario.js";
-import { writtenSnapshot } from "../experiments/input/written-manifests.js";
-import type { KubernetesObject } from "../kube/api/objects.js";
-import { Problems } from "../kube/read/problems.js";
-import { asksForInjection } from "../kube/read/unmodelled-meshes.js";
-import { withinQuotas } from "../kube/rules/admission.js";
+import type { Model } from "../cluster/model/model.ts";
+import type { OpenedScenario } from "../experiments/input/open-scenario.ts";
+import { writtenSnapshot } from "../experiments/input/written-manifests.ts";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import { Problems } from "../kube/read/problems.ts";
+import { asksForInjection } from "../kube/read/unmodelled-meshes.ts";
+import { withinQuotas } from "../kube/rules/admission.ts";
 import {
   phraseFor,
   UNREAD_FIELD,
   unreadAssumptions,
   workloadsWithoutAdditions,
-} from "../scenario/init/unread.js";
+} from "../scenario/init/unread.ts";
 
 /** Returns a phrase for each cause, such as `no containers that a webhook injects into shop/web`. */
 export function uncountedOf(

@@ -3,30 +3,30 @@
  * replace the original scenario's failures.
  */
 
-import { stateFields } from "../assessment/states/state-fields.js";
-import { peakStateOf } from "../assessment/states/table.js";
+import { stateFields } from "../assessment/states/state-fields.ts";
+import { peakStateOf } from "../assessment/states/table.ts";
 import {
   type ClassifiedFailure,
   isName,
   type PlaceSelector,
   selects,
-} from "../base/failures/failure-selectors.js";
-import { METRICS } from "../base/metrics/metric-table.js";
-import { isDeepEqual } from "../base/units/plain-data.js";
-import { formatDuration, type Micros } from "../base/units/time.js";
-import type { Model } from "../cluster/model/model.js";
-import { withFields } from "../experiments/input/derived-scenario.js";
-import { compileAndValidate, type OpenedScenario } from "../experiments/input/open-scenario.js";
-import { BEFORE_FAILURE_US, settlingUs } from "../outages/settling.js";
-import { SURVIVALS, type Survival } from "../outages/survivals.js";
-import type { Counts } from "../placement/pools/counts.js";
-import { classifyFailure } from "../scenario/failure-classes.js";
-import { isOnLatency, selectorsOf } from "../scenario/objectives.js";
-import { withDerivedScenario } from "../scenario/scenario.js";
-import type { ActorInput } from "../scenario/schema/actors.js";
-import type { FailureInput, ScopeInput } from "../scenario/schema/failures.js";
-import type { RequirementsInput } from "../scenario/schema/requirements.js";
-import type { ObjectiveInput, PlanInput, Scenario, ScenarioSpec } from "../scenario/schema/scenario.js";
+} from "../base/failures/failure-selectors.ts";
+import { METRICS } from "../base/metrics/metric-table.ts";
+import { isDeepEqual } from "../base/units/plain-data.ts";
+import { formatDuration, type Micros } from "../base/units/time.ts";
+import type { Model } from "../cluster/model/model.ts";
+import { withFields } from "../experiments/input/derived-scenario.ts";
+import { compileAndValidate, type OpenedScenario } from "../experiments/input/open-scenario.ts";
+import { BEFORE_FAILURE_US, settlingUs } from "../outages/settling.ts";
+import { SURVIVALS, type Survival } from "../outages/survivals.ts";
+import type { Counts } from "../placement/pools/counts.ts";
+import { classifyFailure } from "../scenario/failure-classes.ts";
+import { isOnLatency, selectorsOf } from "../scenario/objectives.ts";
+import { withDerivedScenario } from "../scenario/scenario.ts";
+import type { ActorInput } from "../scenario/schema/actors.ts";
+import type { FailureInput, ScopeInput } from "../scenario/schema/failures.ts";
+import type { RequirementsInput } from "../scenario/schema/requirements.ts";
+import type { ObjectiveInput, PlanInput, Scenario, ScenarioSpec } from "../scenario/schema/scenario.ts";
 
 type WrittenCentre = NonNullable<NonNullable<ScenarioSpec["topology"]>["sites"]>[number]["centres"][number];
 

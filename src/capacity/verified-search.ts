@@ -1,19 +1,19 @@
 /** Confirms the counts that a search has found by placement, and states the outcome in the fields of plan.json. */
-import { isDeepEqual } from "../base/units/plain-data.js";
-import type { SimulatorSetup } from "./loss-simulator.js";
-import type { ReportedVerification } from "./multi-pool-report.js";
-import type { Planner } from "./plan.js";
-import { isAborted, PlanStopped } from "./plan-options.js";
-import { distinct } from "./plan-requirements.js";
-import { refuterOf } from "./pool-risks.js";
-import { workersIn } from "./pools.js";
-import { prove } from "./proof.js";
-import type { CountSearchResult } from "./search/search.js";
-import { costOf, countsOf, pointOf } from "./search/space.js";
-import { setAsideFields } from "./set-aside.js";
-import type { PlanSetup } from "./setup.js";
-import type { PricedCounts } from "./single-types.js";
-import { Verifier } from "./verifier.js";
+import { isDeepEqual } from "../base/units/plain-data.ts";
+import type { SimulatorSetup } from "./loss-simulator.ts";
+import type { ReportedVerification } from "./multi-pool-report.ts";
+import type { Planner } from "./plan.ts";
+import { isAborted, PlanStopped } from "./plan-options.ts";
+import { distinct } from "./plan-requirements.ts";
+import { refuterOf } from "./pool-risks.ts";
+import { workersIn } from "./pools.ts";
+import { prove } from "./proof.ts";
+import type { CountSearchResult } from "./search/search.ts";
+import { costOf, countsOf, pointOf } from "./search/space.ts";
+import { setAsideFields } from "./set-aside.ts";
+import type { PlanSetup } from "./setup.ts";
+import type { PricedCounts } from "./single-types.ts";
+import { Verifier } from "./verifier.ts";
 
 type VerifiedSearch = ReportedVerification & { readonly search: CountSearchResult };
 

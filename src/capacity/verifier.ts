@@ -5,32 +5,32 @@
  * that need the runs' results, and says for a failed case what the search should add.
  */
 
-import { calleeOutagesField } from "../assessment/judgement/long-outages.js";
-import type { Reason } from "../assessment/judgement/reasons.js";
-import { confirmCounts, type JudgedCase } from "../assessment/plan/confirm.js";
-import { ampleCounts, HarmExcuses } from "../assessment/plan/excuses.js";
-import type { SetAside } from "../assessment/plan/loss.js";
-import { calleeOutagesOfTrials, reasonsAgainstCounts } from "../assessment/plan/reasons.js";
-import type { LossCase, TriedNodes } from "../assessment/plan/trials.js";
-import { qualifiedName } from "../base/metrics/subject.js";
-import { counted } from "../base/text-table.js";
-import type { Model } from "../cluster/model/model.js";
-import type { KnownOutage, LastingOutage } from "../outages/survivals.js";
-import type { CalleeOutage } from "../outages/types.js";
-import type { Counts } from "../placement/pools/counts.js";
-import { type Gathering, gatheringOf } from "../placement/pools/gathering.js";
-import type { PendingPod } from "../placement/pools/pending-pods.js";
-import type { FitResult } from "../placement/pools/plan-cluster.js";
-import { harmText, outagesText } from "../report/phrases/harms.js";
-import type { RequirementsInput } from "../scenario/schema/requirements.js";
-import { bottlenecksOf, type ReplicaBottleneck } from "./bottlenecks.js";
-import { gatheringText, lossText, objectivesText, strandedText } from "./detail-text.js";
-import type { LossFindings } from "./findings.js";
-import { LossSimulator, type SimulatorSetup } from "./loss-simulator.js";
-import type { Planner } from "./plan.js";
-import { anyOutageUnder, distinct, type Excused } from "./plan-requirements.js";
-import { afterAutoscaling, type ReplicasByWorkload, withReplicas } from "./scaling.js";
-import { objectiveName } from "./set-aside.js";
+import { calleeOutagesField } from "../assessment/judgement/long-outages.ts";
+import type { Reason } from "../assessment/judgement/reasons.ts";
+import { confirmCounts, type JudgedCase } from "../assessment/plan/confirm.ts";
+import { ampleCounts, HarmExcuses } from "../assessment/plan/excuses.ts";
+import type { SetAside } from "../assessment/plan/loss.ts";
+import { calleeOutagesOfTrials, reasonsAgainstCounts } from "../assessment/plan/reasons.ts";
+import type { LossCase, TriedNodes } from "../assessment/plan/trials.ts";
+import { qualifiedName } from "../base/metrics/subject.ts";
+import { counted } from "../base/text-table.ts";
+import type { Model } from "../cluster/model/model.ts";
+import type { KnownOutage, LastingOutage } from "../outages/survivals.ts";
+import type { CalleeOutage } from "../outages/types.ts";
+import type { Counts } from "../placement/pools/counts.ts";
+import { type Gathering, gatheringOf } from "../placement/pools/gathering.ts";
+import type { PendingPod } from "../placement/pools/pending-pods.ts";
+import type { FitResult } from "../placement/pools/plan-cluster.ts";
+import { harmText, outagesText } from "../report/phrases/harms.ts";
+import type { RequirementsInput } from "../scenario/schema/requirements.ts";
+import { bottlenecksOf, type ReplicaBottleneck } from "./bottlenecks.ts";
+import { gatheringText, lossText, objectivesText, strandedText } from "./detail-text.ts";
+import type { LossFindings } from "./findings.ts";
+import { LossSimulator, type SimulatorSetup } from "./loss-simulator.ts";
+import type { Planner } from "./plan.ts";
+import { anyOutageUnder, distinct, type Excused } from "./plan-requirements.ts";
+import { afterAutoscaling, type ReplicasByWorkload, withReplicas } from "./scaling.ts";
+import { objectiveName } from "./set-aside.ts";
 
 /** The result of simulating one set of node counts, with one power failure or with none. */
 export interface Proof {

@@ -1,5 +1,5 @@
 /** Attributes a weakness to an add-on that the provider manages. */
-import type { Symptom } from "./trials/types.js";
+import type { Symptom } from "./trials/types.ts";
 
 /**
  * Returns the label of the add-on whose weakness this is. The nodes' capacity is the user's matter, and so is a budget or

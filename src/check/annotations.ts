@@ -1,21 +1,21 @@
 /** Reads the annotations that accept a finding, such as `seatrial.dev/accept-single-replica: REASON`. */
 
-import { IMPORTANCE_LEVELS } from "../base/check/result.js";
-import { closestOf } from "../base/spelling.js";
-import { stopOnErrors, type Warn } from "../experiments/input/bad-input.js";
-import { groupOf, isCustomGroup } from "../kube/read/api-groups.js";
-import { Field, formatPath } from "../kube/read/field.js";
-import { identityOf } from "../kube/read/omissions.js";
-import { formatProblem, Problems } from "../kube/read/problems.js";
-import type { YamlDocument } from "../kube/read/yaml-document.js";
-import { controllerOf } from "../kube/rules/snapshot/controllers.js";
-import { subjectOf, workloadKindOf } from "../kube/rules/workload-kinds.js";
-import { ownerFinder } from "../remedies/manifests/owners.js";
-import { readObjects } from "./cluster.js";
-import { type AcceptedPattern, oneLine } from "./config.js";
-import { ANNOTATED_PLACES, ANNOTATION_IMPORTANCE } from "./importance/stated.js";
-import { RULE_NAMES } from "./rules/list.js";
-import { manifestsIn } from "./unread.js";
+import { IMPORTANCE_LEVELS } from "../base/check/result.ts";
+import { closestOf } from "../base/spelling.ts";
+import { stopOnErrors, type Warn } from "../experiments/input/bad-input.ts";
+import { groupOf, isCustomGroup } from "../kube/read/api-groups.ts";
+import { Field, formatPath } from "../kube/read/field.ts";
+import { identityOf } from "../kube/read/omissions.ts";
+import { formatProblem, Problems } from "../kube/read/problems.ts";
+import type { YamlDocument } from "../kube/read/yaml-document.ts";
+import { controllerOf } from "../kube/rules/snapshot/controllers.ts";
+import { subjectOf, workloadKindOf } from "../kube/rules/workload-kinds.ts";
+import { ownerFinder } from "../remedies/manifests/owners.ts";
+import { readObjects } from "./cluster.ts";
+import { type AcceptedPattern, oneLine } from "./config.ts";
+import { ANNOTATED_PLACES, ANNOTATION_IMPORTANCE } from "./importance/stated.ts";
+import { RULE_NAMES } from "./rules/list.ts";
+import { manifestsIn } from "./unread.ts";
 
 const PREFIX = "seatrial.dev/accept-";
 /** Also matches the likely misspellings, so that they are errors instead of having no effect. */

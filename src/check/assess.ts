@@ -1,30 +1,30 @@
 /** Runs the trials of a check on the workers, and turns their results into findings. */
-import { fail } from "../base/assert.js";
-import type { Assumption } from "../base/assumption.js";
-import type { CheckResult, Finding } from "../base/check/result.js";
-import { sortTexts } from "../base/units/lists.js";
-import { runJobs } from "../experiments/runner/pool.js";
-import type { RunnerOptions } from "../experiments/runner/runner.js";
-import type { ClusterFacts } from "../scenario/init/facts.js";
-import type { ScenarioFields } from "../scenario/schema/scenario.js";
-import { type CheckedCluster, describeCluster, SETTINGS_FILE } from "./cluster.js";
-import { dependentFinder } from "./dependents.js";
-import { inspectManifests, underDefect } from "./detection/inspect.js";
-import { compareHarm, mergeSymptoms, worstOfEachKind } from "./findings.js";
-import { groupsOf, relatedTo } from "./groups.js";
-import { weigher } from "./importance/weigh.js";
-import { atMostWarning, incompleteInputMarker } from "./incomplete-input.js";
-import { intentFinder } from "./intent.js";
-import { jobsOf, type KnownShapes, type PendingJob } from "./jobs.js";
-import { connectionAssumptions } from "./long-lived-clients.js";
-import { paceAssumptions, providerAssumptions, spotNodeCount } from "./providers.js";
-import { type Replay, replayFiles, scenarioPath, scenariosById, withReplay } from "./replays.js";
-import { detectAll } from "./rules/list.js";
-import { timingAssumptions } from "./timings/ranges.js";
-import type { TrialsTask } from "./trials/task.js";
-import { findingId, type Observation, type Symptom, type TrialResults } from "./trials/types.js";
-import type { Assess, CheckAssessment, CheckInput } from "./types.js";
-import { listUnchecked } from "./unchecked/list.js";
+import { fail } from "../base/assert.ts";
+import type { Assumption } from "../base/assumption.ts";
+import type { CheckResult, Finding } from "../base/check/result.ts";
+import { sortTexts } from "../base/units/lists.ts";
+import { runJobs } from "../experiments/runner/pool.ts";
+import type { RunnerOptions } from "../experiments/runner/runner.ts";
+import type { ClusterFacts } from "../scenario/init/facts.ts";
+import type { ScenarioFields } from "../scenario/schema/scenario.ts";
+import { type CheckedCluster, describeCluster, SETTINGS_FILE } from "./cluster.ts";
+import { dependentFinder } from "./dependents.ts";
+import { inspectManifests, underDefect } from "./detection/inspect.ts";
+import { compareHarm, mergeSymptoms, worstOfEachKind } from "./findings.ts";
+import { groupsOf, relatedTo } from "./groups.ts";
+import { weigher } from "./importance/weigh.ts";
+import { atMostWarning, incompleteInputMarker } from "./incomplete-input.ts";
+import { intentFinder } from "./intent.ts";
+import { jobsOf, type KnownShapes, type PendingJob } from "./jobs.ts";
+import { connectionAssumptions } from "./long-lived-clients.ts";
+import { paceAssumptions, providerAssumptions, spotNodeCount } from "./providers.ts";
+import { type Replay, replayFiles, scenarioPath, scenariosById, withReplay } from "./replays.ts";
+import { detectAll } from "./rules/list.ts";
+import { timingAssumptions } from "./timings/ranges.ts";
+import type { TrialsTask } from "./trials/task.ts";
+import { findingId, type Observation, type Symptom, type TrialResults } from "./trials/types.ts";
+import type { Assess, CheckAssessment, CheckInput } from "./types.ts";
+import { listUnchecked } from "./unchecked/list.ts";
 
 /** The results of the jobs that have run, by their key. Once `get` has found results, it must keep finding them. */
 export interface KnownResults {
@@ -131,7 +131,7 @@ async function simulateJobs(
   await runJobs<TrialsTask, number, TrialResults>(
     {
       bundle: "trials",
-      load: () => import("./trials/task.js"),
+      load: () => import("./trials/task.ts"),
       common: (index) => {
         const { job } = partAt(index);
         if (last?.job !== job) last = { job, task: { kind: "trials", ...job.job() } };

@@ -1,13 +1,13 @@
 /** Compares findings with those of a baseline, and says which are new, worse, known or fixed. */
 
-import type { CheckResult, Finding } from "../base/check/result.js";
-import type { BaselineChanges, BaselineState, FormerFinding } from "../base/check/review.js";
-import { parseSubject } from "../base/metrics/subject.js";
-import { wasUntriedIn } from "../migration/baseline.js";
-import type { Baseline, BaselineFinding } from "../scenario/check/baseline.js";
-import { lostSubjects } from "./lost.js";
-import { ruleOf } from "./rules/list.js";
-import { isMoreSevere, NO_HARM, outcomeIn, outcomesOf, worsening } from "./worsening.js";
+import type { CheckResult, Finding } from "../base/check/result.ts";
+import type { BaselineChanges, BaselineState, FormerFinding } from "../base/check/review.ts";
+import { parseSubject } from "../base/metrics/subject.ts";
+import { wasUntriedIn } from "../migration/baseline.ts";
+import type { Baseline, BaselineFinding } from "../scenario/check/baseline.ts";
+import { lostSubjects } from "./lost.ts";
+import { ruleOf } from "./rules/list.ts";
+import { isMoreSevere, NO_HARM, outcomeIn, outcomesOf, worsening } from "./worsening.ts";
 
 export interface BaselineComparison {
   /** The state of each current finding, by its `id`. */

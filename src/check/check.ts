@@ -1,11 +1,11 @@
 /** `seatrial check`: finds what would take a Service down, and what would prevent it. */
-import type { CheckResult } from "../base/check/result.js";
-import type { RunnerOptions } from "../experiments/runner/runner.js";
-import type { TextFile } from "../kube/read/texts.js";
-import type { Edit } from "../remedies/manifests/edits.js";
-import { type AssessorOptions, createAssessor } from "./assess.js";
-import { type FixOptions, type FoundFixes, findFixes } from "./fixes/find.js";
-import type { CheckAssessment, CheckInput, RepeatedTrials } from "./types.js";
+import type { CheckResult } from "../base/check/result.ts";
+import type { RunnerOptions } from "../experiments/runner/runner.ts";
+import type { TextFile } from "../kube/read/texts.ts";
+import type { Edit } from "../remedies/manifests/edits.ts";
+import { type AssessorOptions, createAssessor } from "./assess.ts";
+import { type FixOptions, type FoundFixes, findFixes } from "./fixes/find.ts";
+import type { CheckAssessment, CheckInput, RepeatedTrials } from "./types.ts";
 
 export interface CheckOptions
   extends Pick<FixOptions, "skip" | "unsafeFixes">,

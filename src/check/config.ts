@@ -1,19 +1,19 @@
 /** Reads seatrial.yaml, the optional settings of `seatrial check`. */
 
-import type { Location } from "../base/check/result.js";
-import type { Acceptance } from "../base/check/review.js";
-import type { FileSource } from "../kube/read/file-source.js";
-import type { Problems } from "../kube/read/problems.js";
-import { CHECK_LIMITS } from "../kube/read/size-limits.js";
-import { type GivenSource, listedSources } from "../repository/given-sources.js";
-import { checkScenario } from "../scenario/checks.js";
-import { jsonSchemaOf } from "../scenario/json-schema.js";
-import { readOnlyDocument } from "../scenario/only-document.js";
-import { durationUs } from "../scenario/scalars.js";
-import { CHECK_OBJECTIVE_DEFAULTS, checkSchemaFor, TRIAL_CLASSES } from "../scenario/schema/check.js";
-import { checkShape } from "../scenario/shape.js";
-import { RULE_NAMES, type RuleName } from "./rules/list.js";
-import type { CheckObjective, CheckSettings } from "./types.js";
+import type { Location } from "../base/check/result.ts";
+import type { Acceptance } from "../base/check/review.ts";
+import type { FileSource } from "../kube/read/file-source.ts";
+import type { Problems } from "../kube/read/problems.ts";
+import { CHECK_LIMITS } from "../kube/read/size-limits.ts";
+import { type GivenSource, listedSources } from "../repository/given-sources.ts";
+import { checkScenario } from "../scenario/checks.ts";
+import { jsonSchemaOf } from "../scenario/json-schema.ts";
+import { readOnlyDocument } from "../scenario/only-document.ts";
+import { durationUs } from "../scenario/scalars.ts";
+import { CHECK_OBJECTIVE_DEFAULTS, checkSchemaFor, TRIAL_CLASSES } from "../scenario/schema/check.ts";
+import { checkShape } from "../scenario/shape.ts";
+import { RULE_NAMES, type RuleName } from "./rules/list.ts";
+import type { CheckObjective, CheckSettings } from "./types.ts";
 
 export const checkSchema = checkSchemaFor(RULE_NAMES);
 

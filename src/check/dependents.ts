@@ -1,9 +1,9 @@
 /** Finds the Services that lose requests when another one is down: its callers, and those behind it if it is a proxy. */
-import { listText, nameText } from "../base/words.js";
-import { exposures } from "../kube/rules/exposure.js";
-import { entryPointsPart } from "../scenario/init/parts/entry-points.js";
-import type { CheckedCluster } from "./cluster.js";
-import type { Grouping } from "./groups.js";
+import { listText, nameText } from "../base/words.ts";
+import { exposures } from "../kube/rules/exposure.ts";
+import { entryPointsPart } from "../scenario/init/parts/entry-points.ts";
+import type { CheckedCluster } from "./cluster.ts";
+import type { Grouping } from "./groups.ts";
 
 const CLUSTER_DNS = "service/kube-system/kube-dns";
 

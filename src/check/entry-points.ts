@@ -1,12 +1,12 @@
 /** Chooses the entry points of a check's scenarios. Those of seatrial.yaml replace them. */
-import { cloudControllerOf } from "../kube/api/cloud-providers.js";
-import type { KubernetesObject } from "../kube/api/objects.js";
-import { generatedDocument, type YamlDocument } from "../kube/read/yaml-document.js";
-import { asksForCloud, exposures } from "../kube/rules/exposure.js";
-import type { Contribution, Guess, Part } from "../scenario/init/part.js";
-import { entryPointsPart, otherLoadBalancers } from "../scenario/init/parts/entry-points.js";
-import type { EntryPointInput } from "../scenario/schema/entry-points.js";
-import type { ScenarioFields } from "../scenario/schema/scenario.js";
+import { cloudControllerOf } from "../kube/api/cloud-providers.ts";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import { generatedDocument, type YamlDocument } from "../kube/read/yaml-document.ts";
+import { asksForCloud, exposures } from "../kube/rules/exposure.ts";
+import type { Contribution, Guess, Part } from "../scenario/init/part.ts";
+import { entryPointsPart, otherLoadBalancers } from "../scenario/init/parts/entry-points.ts";
+import type { EntryPointInput } from "../scenario/schema/entry-points.ts";
+import type { ScenarioFields } from "../scenario/schema/scenario.ts";
 
 /** Matches the usual names of the classes and controllers of proxies that run in the cluster. */
 const PROXY = /nginx|traefik|kong|haproxy|contour|istio|envoy|cilium|apisix|(?:^|\/)eg$/;

@@ -4,13 +4,13 @@
  * environment's own baseline lacks is compared with the most similar environment that had it.
  */
 
-import type { CheckResult } from "../base/check/result.js";
-import type { CheckReview } from "../base/check/review.js";
-import { formatSubject, parseSubject } from "../base/metrics/subject.js";
-import { omissionsIn } from "../base/released-problems.js";
-import type { Baseline, BaselineEnvironment, BaselineFinding } from "../scenario/check/baseline.js";
-import { compareWithBaseline } from "./baseline.js";
-import { brokenSources } from "./lost.js";
+import type { CheckResult } from "../base/check/result.ts";
+import type { CheckReview } from "../base/check/review.ts";
+import { formatSubject, parseSubject } from "../base/metrics/subject.ts";
+import { omissionsIn } from "../base/released-problems.ts";
+import type { Baseline, BaselineEnvironment, BaselineFinding } from "../scenario/check/baseline.ts";
+import { compareWithBaseline } from "./baseline.ts";
+import { brokenSources } from "./lost.ts";
 
 type Part = Omit<BaselineEnvironment, "name" | "sources">;
 

@@ -3,10 +3,10 @@
  * so a preview of the edits can usually do without the others.
  */
 
-import { lineageOf } from "../repository/fixes/verify.js";
-import type { CheckedInput, FindFixes } from "./environments.js";
-import type { Checked, FixedSources } from "./fixes/at-source.js";
-import type { EnvironmentInput } from "./open-environments.js";
+import { lineageOf } from "../repository/fixes/verify.ts";
+import type { CheckedInput, FindFixes } from "./environments.ts";
+import type { Checked, FixedSources } from "./fixes/at-source.ts";
+import type { EnvironmentInput } from "./open-environments.ts";
 
 interface FixSteps {
   readonly findFixes: FindFixes;

@@ -1,13 +1,13 @@
 /** Checks each environment of a repository by itself. */
 
-import { type CheckResult, type Finding, TRIAL_KINDS, type TrialKind } from "../base/check/result.js";
-import type { Omission } from "../base/problem.js";
-import { BadInput } from "../experiments/input/bad-input.js";
-import { omittedPath } from "../kube/read/omissions.js";
-import { type CheckOptions, type CheckOutput, startCheck } from "./check.js";
-import type { EnvironmentInput } from "./open-environments.js";
-import { isUndivided } from "./production.js";
-import type { CheckInput } from "./types.js";
+import { type CheckResult, type Finding, TRIAL_KINDS, type TrialKind } from "../base/check/result.ts";
+import type { Omission } from "../base/problem.ts";
+import { BadInput } from "../experiments/input/bad-input.ts";
+import { omittedPath } from "../kube/read/omissions.ts";
+import { type CheckOptions, type CheckOutput, startCheck } from "./check.ts";
+import type { EnvironmentInput } from "./open-environments.ts";
+import { isUndivided } from "./production.ts";
+import type { CheckInput } from "./types.ts";
 
 export interface CheckedInput extends EnvironmentInput {
   readonly output: CheckOutput;

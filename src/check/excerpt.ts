@@ -6,14 +6,14 @@
  * same free capacity, but those pods do not move in a failure or a drain. An excerpt can thus miss a lack of capacity,
  * and a fix counts only after it has been simulated on the whole snapshot.
  */
-import type { KubernetesObject } from "../kube/api/objects.js";
-import { isMirrorPod, isTerminal, type Pod } from "../kube/api/pods.js";
-import type { ManifestGroup } from "../kube/read/snapshot.js";
-import { subjectOf } from "../kube/rules/workload-kinds.js";
-import { podRequestsOf, roundedAmount } from "../policies/framework/pod-requests.js";
-import { ownerFinder } from "../remedies/manifests/owners.js";
-import type { Group } from "./groups.js";
-import { OTHER_PODS_NAMESPACE } from "./trials/types.js";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import { isMirrorPod, isTerminal, type Pod } from "../kube/api/pods.ts";
+import type { ManifestGroup } from "../kube/read/snapshot.ts";
+import { subjectOf } from "../kube/rules/workload-kinds.ts";
+import { podRequestsOf, roundedAmount } from "../policies/framework/pod-requests.ts";
+import { ownerFinder } from "../remedies/manifests/owners.ts";
+import type { Group } from "./groups.ts";
+import { OTHER_PODS_NAMESPACE } from "./trials/types.ts";
 
 export interface Excerpt {
   readonly objects: readonly KubernetesObject[];

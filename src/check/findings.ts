@@ -1,5 +1,5 @@
 /** Merges the symptoms of all trials into one finding for each root cause, and ranks the findings. */
-import { outlastsRepair } from "../base/check/recovery.js";
+import { outlastsRepair } from "../base/check/recovery.ts";
 import {
   type Finding,
   type Location,
@@ -7,24 +7,24 @@ import {
   TRIAL_KINDS,
   type Trial,
   type TrialOutcome,
-} from "../base/check/result.js";
-import { isMapping } from "../base/units/plain-data.js";
-import { listText, nameText } from "../base/words.js";
-import type { Field } from "../kube/read/field.js";
-import { nearestField, pathOfSetting } from "../kube/read/setting-lines.js";
-import { topControllers } from "../kube/rules/snapshot/workloads.js";
-import { subjectOf } from "../kube/rules/workload-kinds.js";
-import { blockedPodsFinder, blockedPodsText } from "../remedies/manifests/blocked-pods.js";
-import { keyOfManifest, type ObjectField } from "../remedies/manifests/edits.js";
-import { addOnBehind } from "./add-ons.js";
-import type { CheckedCluster } from "./cluster.js";
-import { callingProbesText, type Dependents } from "./dependents.js";
-import { importanceText } from "./importance/text.js";
-import type { IntentOf } from "./intent.js";
-import { RULES } from "./rules/list.js";
-import { distinctTitle, titleParts } from "./titles.js";
-import { type Defect, findingId, type Symptom } from "./trials/types.js";
-import type { CheckInput } from "./types.js";
+} from "../base/check/result.ts";
+import { isMapping } from "../base/units/plain-data.ts";
+import { listText, nameText } from "../base/words.ts";
+import type { Field } from "../kube/read/field.ts";
+import { nearestField, pathOfSetting } from "../kube/read/setting-lines.ts";
+import { topControllers } from "../kube/rules/snapshot/workloads.ts";
+import { subjectOf } from "../kube/rules/workload-kinds.ts";
+import { blockedPodsFinder, blockedPodsText } from "../remedies/manifests/blocked-pods.ts";
+import { keyOfManifest, type ObjectField } from "../remedies/manifests/edits.ts";
+import { addOnBehind } from "./add-ons.ts";
+import type { CheckedCluster } from "./cluster.ts";
+import { callingProbesText, type Dependents } from "./dependents.ts";
+import { importanceText } from "./importance/text.ts";
+import type { IntentOf } from "./intent.ts";
+import { RULES } from "./rules/list.ts";
+import { distinctTitle, titleParts } from "./titles.ts";
+import { type Defect, findingId, type Symptom } from "./trials/types.ts";
+import type { CheckInput } from "./types.ts";
 
 /** The explanation only counts more callers than this, because `affected` lists them. */
 const NAMED_CALLERS_MAX = 3;

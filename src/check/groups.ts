@@ -4,14 +4,14 @@
  * application. A group's findings therefore do not change when other manifests do.
  */
 
-import { sortTexts } from "../base/units/lists.js";
-import type { Model } from "../cluster/model/model.js";
-import type { KubernetesObject } from "../kube/api/objects.js";
-import { emptyPodSpec, podAffinityTermsOf } from "../kube/api/pods.js";
-import { IstioRoutes } from "../kube/rules/mesh-routes.js";
-import { keepsRunning, ownersOf, PodIndex, type PodSource } from "../kube/rules/pod-index.js";
-import { topLevelObjects } from "../kube/rules/snapshot/workloads.js";
-import { podSpecOf, scaleTargetOf, subjectOf } from "../kube/rules/workload-kinds.js";
+import { sortTexts } from "../base/units/lists.ts";
+import type { Model } from "../cluster/model/model.ts";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import { emptyPodSpec, podAffinityTermsOf } from "../kube/api/pods.ts";
+import { IstioRoutes } from "../kube/rules/mesh-routes.ts";
+import { keepsRunning, ownersOf, PodIndex, type PodSource } from "../kube/rules/pod-index.ts";
+import { topLevelObjects } from "../kube/rules/snapshot/workloads.ts";
+import { podSpecOf, scaleTargetOf, subjectOf } from "../kube/rules/workload-kinds.ts";
 
 export interface Group {
   /** The names of the workloads, and of the Services and other objects that belong to them. */

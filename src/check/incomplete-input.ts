@@ -1,9 +1,9 @@
 /** Marks the findings that a missing part of the input may remove, such as a remote component or an encrypted patch. */
 
-import { subjectOf } from "../kube/rules/workload-kinds.js";
-import { namespaceOf, textAt } from "../repository/deployers/context.js";
-import type { Defect, Symptom } from "./trials/types.js";
-import type { CheckInput } from "./types.js";
+import { subjectOf } from "../kube/rules/workload-kinds.ts";
+import { namespaceOf, textAt } from "../repository/deployers/context.ts";
+import type { Defect, Symptom } from "./trials/types.ts";
+import type { CheckInput } from "./types.ts";
 
 /** Such a finding may not be true of the cluster, so it is at most a warning. */
 export function incompleteInputMarker({

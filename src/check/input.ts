@@ -1,14 +1,14 @@
 /** Reads the manifests or the snapshot that `seatrial check` is given, if they need no rendering. */
 
 import { posix } from "node:path";
-import type { Omission, Problem } from "../base/problem.js";
-import { BadInput, type Warn } from "../experiments/input/bad-input.js";
-import type { FileSource } from "../kube/read/file-source.js";
-import { formatProblem } from "../kube/read/problems.js";
-import { CHECK_LIMITS } from "../kube/read/size-limits.js";
-import { findManifests } from "../scenario/init/manifests.js";
-import type { CheckInput, CheckSettings } from "./types.js";
-import { hasWorkload, unreadFiles, unreadObjects } from "./unread.js";
+import type { Omission, Problem } from "../base/problem.ts";
+import { BadInput, type Warn } from "../experiments/input/bad-input.ts";
+import type { FileSource } from "../kube/read/file-source.ts";
+import { formatProblem } from "../kube/read/problems.ts";
+import { CHECK_LIMITS } from "../kube/read/size-limits.ts";
+import { findManifests } from "../scenario/init/manifests.ts";
+import type { CheckInput, CheckSettings } from "./types.ts";
+import { hasWorkload, unreadFiles, unreadObjects } from "./unread.ts";
 
 export const CHECK_READING = { sizeLimits: CHECK_LIMITS, skipsNodePatches: true } as const;
 

@@ -2,18 +2,18 @@
  * Finds the intent that a finding contradicts. With `spec.gate: intent`, only such findings fail the check. Nothing here
  * reads a name: an intent is written in seatrial.yaml, in an annotation or in a number of replicas.
  */
-import { type Intent, SEVERITIES, type Severity } from "../base/check/result.js";
-import { isAtLeast } from "../base/check/review.js";
-import { parseSubject } from "../base/metrics/subject.js";
-import { initialPodCount } from "../kube/rules/desired-pods.js";
-import { isWorkload, subjectOf } from "../kube/rules/workload-kinds.js";
-import type { CheckedCluster } from "./cluster.js";
-import { type Grouping, minimumReplicas } from "./groups.js";
-import { statedFinder } from "./importance/stated.js";
-import { objectiveMisses } from "./rules/objective-missed.js";
-import type { AllOutcomes } from "./rules/rule.js";
-import type { Defect, Symptom } from "./trials/types.js";
-import type { CheckInput } from "./types.js";
+import { type Intent, SEVERITIES, type Severity } from "../base/check/result.ts";
+import { isAtLeast } from "../base/check/review.ts";
+import { parseSubject } from "../base/metrics/subject.ts";
+import { initialPodCount } from "../kube/rules/desired-pods.ts";
+import { isWorkload, subjectOf } from "../kube/rules/workload-kinds.ts";
+import type { CheckedCluster } from "./cluster.ts";
+import { type Grouping, minimumReplicas } from "./groups.ts";
+import { statedFinder } from "./importance/stated.ts";
+import { objectiveMisses } from "./rules/objective-missed.ts";
+import type { AllOutcomes } from "./rules/rule.ts";
+import type { Defect, Symptom } from "./trials/types.ts";
+import type { CheckInput } from "./types.ts";
 
 /** Takes the symptoms of one finding, and returns the intent that they contradict most severely. */
 export type IntentOf = (symptoms: readonly (Symptom | Defect)[]) => Intent | undefined;

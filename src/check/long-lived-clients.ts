@@ -1,17 +1,17 @@
 /** Decides which Services have clients that keep their connections open, and how long those keep a dead one. */
-import { namePattern } from "../base/name-pattern.js";
-import type { Micros } from "../base/units/time.js";
-import { listText, nameText } from "../base/words.js";
-import type { EntryPointModel } from "../cluster/entry-points/rules/model.js";
-import type { Model } from "../cluster/model/model.js";
-import type { RouteBackend } from "../kube/api/routes.js";
-import { isMultiplexed, type Service, type ServicePort } from "../kube/api/services.js";
-import { exposingRoutes } from "../kube/rules/exposure.js";
-import { subjectOf } from "../kube/rules/workload-kinds.js";
-import { DEAD_CONNECTION_TIMEOUT } from "../scenario/defaults.js";
-import type { Guess } from "../scenario/init/part.js";
-import { durationUs } from "../scenario/scalars.js";
-import type { CheckConnections } from "./types.js";
+import { namePattern } from "../base/name-pattern.ts";
+import type { Micros } from "../base/units/time.ts";
+import { listText, nameText } from "../base/words.ts";
+import type { EntryPointModel } from "../cluster/entry-points/rules/model.ts";
+import type { Model } from "../cluster/model/model.ts";
+import type { RouteBackend } from "../kube/api/routes.ts";
+import { isMultiplexed, type Service, type ServicePort } from "../kube/api/services.ts";
+import { exposingRoutes } from "../kube/rules/exposure.ts";
+import { subjectOf } from "../kube/rules/workload-kinds.ts";
+import { DEAD_CONNECTION_TIMEOUT } from "../scenario/defaults.ts";
+import type { Guess } from "../scenario/init/part.ts";
+import { durationUs } from "../scenario/scalars.ts";
+import type { CheckConnections } from "./types.ts";
 
 export interface LongLivedClients {
   /** `service/NAMESPACE/NAME`. */

@@ -3,15 +3,15 @@
  * coverage. They have no findings, so a comparison of findings would take such a change for an improvement.
  */
 
-import type { CheckResult } from "../base/check/result.js";
-import type { CheckReview, LostSubject } from "../base/check/review.js";
-import { parseSubject } from "../base/metrics/subject.js";
-import type { Omission } from "../base/problem.js";
-import { omissionPlace } from "../base/problem.js";
-import { omissionsIn } from "../base/released-problems.js";
-import { nameText, subjectText } from "../base/words.js";
-import { BadInput } from "../experiments/input/bad-input.js";
-import type { Baseline, BaselineEnvironment } from "../scenario/check/baseline.js";
+import type { CheckResult } from "../base/check/result.ts";
+import type { CheckReview, LostSubject } from "../base/check/review.ts";
+import { parseSubject } from "../base/metrics/subject.ts";
+import type { Omission } from "../base/problem.ts";
+import { omissionPlace } from "../base/problem.ts";
+import { omissionsIn } from "../base/released-problems.ts";
+import { nameText, subjectText } from "../base/words.ts";
+import { BadInput } from "../experiments/input/bad-input.ts";
+import type { Baseline, BaselineEnvironment } from "../scenario/check/baseline.ts";
 
 export function lostSubjects(result: CheckResult, baseline: Baseline): LostSubject[] {
   const checked = new Set([...result.services, ...result.workloads]);

@@ -1,8 +1,8 @@
 /** Joins the reviews of a repository's environments, so that a finding which several of them share appears once. */
 
-import { fail } from "../base/assert.js";
-import { PRODUCTION } from "../base/check/production-name.js";
-import { type CheckResult, type Finding, SEVERITIES, TRIAL_KINDS } from "../base/check/result.js";
+import { fail } from "../base/assert.ts";
+import { PRODUCTION } from "../base/check/production-name.ts";
+import { type CheckResult, type Finding, SEVERITIES, TRIAL_KINDS } from "../base/check/result.ts";
 import type {
   AcceptedFinding,
   CheckedEnvironment,
@@ -10,14 +10,14 @@ import type {
   FormerFinding,
   RenderedSource,
   ReviewedFinding,
-} from "../base/check/review.js";
-import { omissionsIn, uncheckedRecord } from "../base/released-problems.js";
-import { sortTexts } from "../base/units/lists.js";
-import { listText } from "../base/words.js";
-import type { Environment } from "../repository/types.js";
-import { compareHarm } from "./findings.js";
-import { isUndivided } from "./production.js";
-import { rankedFindings } from "./ranking.js";
+} from "../base/check/review.ts";
+import { omissionsIn, uncheckedRecord } from "../base/released-problems.ts";
+import { sortTexts } from "../base/units/lists.ts";
+import { listText } from "../base/words.ts";
+import type { Environment } from "../repository/types.ts";
+import { compareHarm } from "./findings.ts";
+import { isUndivided } from "./production.ts";
+import { rankedFindings } from "./ranking.ts";
 
 export interface EnvironmentReview extends Pick<Environment, "name" | "exclusion" | "partOf"> {
   readonly isProduction: boolean;

@@ -3,18 +3,18 @@
  * names the workloads for which that is too favourable.
  */
 
-import type { Omission } from "../base/problem.js";
-import { newOmission } from "../base/problem.js";
-import { listText } from "../base/words.js";
-import { amountsOf, requestsOf } from "../cluster/autoscaling/rules/karpenter/amounts.js";
-import { poolRequirementsOf } from "../cluster/autoscaling/rules/karpenter/templates.js";
-import type { NodePool } from "../kube/api/karpenter.js";
-import type { PodSpec } from "../kube/api/pods.js";
-import { LABEL_ZONE } from "../kube/api/well-known.js";
-import { topLevelObjects } from "../kube/rules/snapshot/workloads.js";
-import { isScalable, subjectOf } from "../kube/rules/workload-kinds.js";
-import { acceptedAs } from "../scenario/compile/launchable-machines.js";
-import type { ClusterFacts } from "../scenario/init/facts.js";
+import type { Omission } from "../base/problem.ts";
+import { newOmission } from "../base/problem.ts";
+import { listText } from "../base/words.ts";
+import { amountsOf, requestsOf } from "../cluster/autoscaling/rules/karpenter/amounts.ts";
+import { poolRequirementsOf } from "../cluster/autoscaling/rules/karpenter/templates.ts";
+import type { NodePool } from "../kube/api/karpenter.ts";
+import type { PodSpec } from "../kube/api/pods.ts";
+import { LABEL_ZONE } from "../kube/api/well-known.ts";
+import { topLevelObjects } from "../kube/rules/snapshot/workloads.ts";
+import { isScalable, subjectOf } from "../kube/rules/workload-kinds.ts";
+import { acceptedAs } from "../scenario/compile/launchable-machines.ts";
+import type { ClusterFacts } from "../scenario/init/facts.ts";
 
 interface Workload {
   readonly subject: string;

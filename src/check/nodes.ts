@@ -1,19 +1,19 @@
 /** The nodes of a check that the input does not give: estimated ones, and spare ones that a fix adds. */
 
-import { isMapping } from "../base/units/plain-data.js";
-import { parseQuantity, wholeValue } from "../base/units/quantity.js";
-import { LABEL_NODE_POOL } from "../kube/api/karpenter.js";
-import { type Node, nodeGroupOf } from "../kube/api/nodes.js";
-import type { KubernetesObject } from "../kube/api/objects.js";
-import { type PodSpec, podAffinityTermsOf } from "../kube/api/pods.js";
-import { providerOfNode, spotNodesOf } from "../kube/providers/detect.js";
-import type { Field } from "../kube/read/field.js";
-import type { Mapping } from "../kube/read/operators/manifest.js";
-import { reducedManifest } from "../kube/read/reduce/reduce.js";
-import { OLD_REGION, OLD_ZONE, placeOf } from "../kube/read/snapshot.js";
-import { generatedDocument, type YamlDocument } from "../kube/read/yaml-document.js";
-import { isWorkload, podSpecOf, workloadSize } from "../kube/rules/workload-kinds.js";
-import { podRequestsOf } from "../policies/framework/pod-requests.js";
+import { isMapping } from "../base/units/plain-data.ts";
+import { parseQuantity, wholeValue } from "../base/units/quantity.ts";
+import { LABEL_NODE_POOL } from "../kube/api/karpenter.ts";
+import { type Node, nodeGroupOf } from "../kube/api/nodes.ts";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import { type PodSpec, podAffinityTermsOf } from "../kube/api/pods.ts";
+import { providerOfNode, spotNodesOf } from "../kube/providers/detect.ts";
+import type { Field } from "../kube/read/field.ts";
+import type { Mapping } from "../kube/read/operators/manifest.ts";
+import { reducedManifest } from "../kube/read/reduce/reduce.ts";
+import { OLD_REGION, OLD_ZONE, placeOf } from "../kube/read/snapshot.ts";
+import { generatedDocument, type YamlDocument } from "../kube/read/yaml-document.ts";
+import { isWorkload, podSpecOf, workloadSize } from "../kube/rules/workload-kinds.ts";
+import { podRequestsOf } from "../policies/framework/pod-requests.ts";
 import {
   type ClusterLayout,
   dedicatedNodeCount,
@@ -21,10 +21,10 @@ import {
   type NodePool,
   namedValues,
   type PodGroup,
-} from "../scenario/init/nodes.js";
-import type { ScenarioFields } from "../scenario/schema/scenario.js";
-import type { NodePoolInput } from "../scenario/schema/topology.js";
-import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../topology/topology.js";
+} from "../scenario/init/nodes.ts";
+import type { ScenarioFields } from "../scenario/schema/scenario.ts";
+import type { NodePoolInput } from "../scenario/schema/topology.ts";
+import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../topology/topology.ts";
 
 /** The pods per node that the estimate allows for, of the kubelet's default limit of 110. */
 const PODS_PER_NODE = 70;

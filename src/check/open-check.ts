@@ -1,13 +1,13 @@
 /** Finds and reads the files that configure a check: seatrial.yaml and the baseline. */
 import { posix, resolve } from "node:path";
-import { stopOrWarn, type Warn } from "../experiments/input/bad-input.js";
-import { declaredKind } from "../experiments/input/file-kind.js";
-import type { FileSource } from "../kube/read/file-source.js";
-import { Problems } from "../kube/read/problems.js";
-import { baselineOf } from "../migration/baseline.js";
-import { isLinkOut } from "../repository/checkout.js";
-import { type Baseline, readBaseline } from "../scenario/check/baseline.js";
-import { type CheckConfig, NO_CONFIG, readCheckConfig } from "./config.js";
+import { stopOrWarn, type Warn } from "../experiments/input/bad-input.ts";
+import { declaredKind } from "../experiments/input/file-kind.ts";
+import type { FileSource } from "../kube/read/file-source.ts";
+import { Problems } from "../kube/read/problems.ts";
+import { baselineOf } from "../migration/baseline.ts";
+import { isLinkOut } from "../repository/checkout.ts";
+import { type Baseline, readBaseline } from "../scenario/check/baseline.ts";
+import { type CheckConfig, NO_CONFIG, readCheckConfig } from "./config.ts";
 
 export const CONFIG_NAMES = ["seatrial.yaml", "seatrial.yml"];
 

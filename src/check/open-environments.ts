@@ -1,42 +1,42 @@
 /** Reads what `seatrial check` is given: manifests as they are, or a repository with its environments. */
 
 import { posix } from "node:path";
-import type { RenderedSource } from "../base/check/review.js";
-import type { Omission } from "../base/problem.js";
-import { BadInput, unknownValue, type Warn } from "../experiments/input/bad-input.js";
-import { parseKubernetesVersion } from "../kube/api/version.js";
-import type { FileSource } from "../kube/read/file-source.js";
-import { expandPaths } from "../kube/read/files.js";
-import { joinedIgnoredKinds } from "../kube/read/ignored-objects.js";
-import { omittedPath } from "../kube/read/omissions.js";
-import { distinctProblems, formatProblem, Problems } from "../kube/read/problems.js";
-import { openCheckout } from "../repository/checkout.js";
-import { textAt } from "../repository/deployers/context.js";
-import { valuesFilesIn } from "../repository/discovery/chart-roots.js";
-import { normalised, type Scan, scan } from "../repository/discovery/scan.js";
-import { scanForScenario, withValuesElsewhere } from "../repository/discovery/scenario-search.js";
-import { isInside } from "../repository/discovery/walk.js";
-import { isWorkloadKind, sourceFolder } from "../repository/environments.js";
-import { hasMixedPaths } from "../repository/exclusions.js";
+import type { RenderedSource } from "../base/check/review.ts";
+import type { Omission } from "../base/problem.ts";
+import { BadInput, unknownValue, type Warn } from "../experiments/input/bad-input.ts";
+import { parseKubernetesVersion } from "../kube/api/version.ts";
+import type { FileSource } from "../kube/read/file-source.ts";
+import { expandPaths } from "../kube/read/files.ts";
+import { joinedIgnoredKinds } from "../kube/read/ignored-objects.ts";
+import { omittedPath } from "../kube/read/omissions.ts";
+import { distinctProblems, formatProblem, Problems } from "../kube/read/problems.ts";
+import { openCheckout } from "../repository/checkout.ts";
+import { textAt } from "../repository/deployers/context.ts";
+import { valuesFilesIn } from "../repository/discovery/chart-roots.ts";
+import { normalised, type Scan, scan } from "../repository/discovery/scan.ts";
+import { scanForScenario, withValuesElsewhere } from "../repository/discovery/scenario-search.ts";
+import { isInside } from "../repository/discovery/walk.ts";
+import { isWorkloadKind, sourceFolder } from "../repository/environments.ts";
+import { hasMixedPaths } from "../repository/exclusions.ts";
 import {
   type ChartOptions,
   chartOfOptions,
   type GivenSource,
   isAmong,
   ownPathsOf,
-} from "../repository/given-sources.js";
-import { withNeededPlaceholders } from "../repository/listed-placeholders.js";
-import { plainRenderer } from "../repository/render/plain.js";
-import { type RenderedRepository, renderRepository } from "../repository/repository.js";
-import type { EditedTexts, Environment, Release, Render } from "../repository/types.js";
-import type { CheckConfig } from "./config.js";
-import { type Checked, type FixedSources, fixAtSource } from "./fixes/at-source.js";
-import { ConflictingFolders, noWorkloadError, readCheckInput } from "./input.js";
-import { excludesFromAll, fixProduction, isUndivided, withProduction } from "./production.js";
-import { type ReadReleases, readReleases } from "./release-input.js";
-import { misplacedObjects, strayObjects } from "./stray-objects.js";
-import type { CheckInput } from "./types.js";
-import { unreadFiles } from "./unread.js";
+} from "../repository/given-sources.ts";
+import { withNeededPlaceholders } from "../repository/listed-placeholders.ts";
+import { plainRenderer } from "../repository/render/plain.ts";
+import { type RenderedRepository, renderRepository } from "../repository/repository.ts";
+import type { EditedTexts, Environment, Release, Render } from "../repository/types.ts";
+import type { CheckConfig } from "./config.ts";
+import { type Checked, type FixedSources, fixAtSource } from "./fixes/at-source.ts";
+import { ConflictingFolders, noWorkloadError, readCheckInput } from "./input.ts";
+import { excludesFromAll, fixProduction, isUndivided, withProduction } from "./production.ts";
+import { type ReadReleases, readReleases } from "./release-input.ts";
+import { misplacedObjects, strayObjects } from "./stray-objects.ts";
+import type { CheckInput } from "./types.ts";
+import { unreadFiles } from "./unread.ts";
 
 export interface SourceOptions extends ChartOptions {
   /** Downloads the charts and dependencies that are not in the repository. */

@@ -2,10 +2,10 @@
  * Some operators keep their pods from stopping too early in a way that the simulation lacks. An upgrade then seems to
  * be blocked, or to stop the members before the others can spare them.
  */
-import type { Model } from "../cluster/model/model.js";
-import type { PodDisruptionBudget } from "../kube/api/disruptions.js";
-import type { KubernetesObject } from "../kube/api/objects.js";
-import { isWorkload, subjectOf } from "../kube/rules/workload-kinds.js";
+import type { Model } from "../cluster/model/model.ts";
+import type { PodDisruptionBudget } from "../kube/api/disruptions.ts";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import { isWorkload, subjectOf } from "../kube/rules/workload-kinds.ts";
 
 /** The cluster operator's preStop hook runs this (internal/resource/statefulset.go). */
 const RABBITMQ_WAIT = "await_online_quorum_plus_one";

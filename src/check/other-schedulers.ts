@@ -2,11 +2,11 @@
  * Handles the pods whose scheduler has no profile. They stay Pending, as they do in a cluster without that scheduler.
  * A snapshot in which the scheduler has placed a pod shows that it exists, so the default profile stands in for it.
  */
-import type { KubernetesObject } from "../kube/api/objects.js";
-import { podSpecOf } from "../kube/rules/workload-kinds.js";
-import type { ProfileSpec } from "../policies/framework/profile-spec.js";
-import { DEFAULT_SCHEDULER_NAME, profileFor } from "../policies/profiles.js";
-import type { ScenarioFields } from "../scenario/schema/scenario.js";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import { podSpecOf } from "../kube/rules/workload-kinds.ts";
+import type { ProfileSpec } from "../policies/framework/profile-spec.ts";
+import { DEFAULT_SCHEDULER_NAME, profileFor } from "../policies/profiles.ts";
+import type { ScenarioFields } from "../scenario/schema/scenario.ts";
 
 export type OtherSchedulers = ReadonlyMap<string, "standIn" | "missing">;
 

@@ -1,14 +1,14 @@
 /** Carries the settings of seatrial.yaml into the scenarios of the trials, which are replayed from another folder. */
-import { present } from "../base/assert.js";
-import { isMapping } from "../base/units/plain-data.js";
-import { Problems } from "../kube/read/problems.js";
-import type { TextFile } from "../kube/read/texts.js";
-import { readYaml } from "../kube/read/yaml-reader.js";
-import { withoutDetection } from "../scenario/init/derived-rules.js";
-import type { ClusterFacts } from "../scenario/init/facts.js";
-import { mergedFields } from "../scenario/init/part.js";
-import { pathBeside } from "../scenario/paths.js";
-import type { ScenarioFields } from "../scenario/schema/scenario.js";
+import { present } from "../base/assert.ts";
+import { isMapping } from "../base/units/plain-data.ts";
+import { Problems } from "../kube/read/problems.ts";
+import type { TextFile } from "../kube/read/texts.ts";
+import { readYaml } from "../kube/read/yaml-reader.ts";
+import { withoutDetection } from "../scenario/init/derived-rules.ts";
+import type { ClusterFacts } from "../scenario/init/facts.ts";
+import { mergedFields } from "../scenario/init/part.ts";
+import { pathBeside } from "../scenario/paths.ts";
+import type { ScenarioFields } from "../scenario/schema/scenario.ts";
 
 export interface OwnFields {
   readonly fields: ScenarioFields;

@@ -1,15 +1,15 @@
 /** Decides which environments are production. Only those can fail a check, and only those are edited. */
 
-import { namePattern } from "../base/name-pattern.js";
-import type { Problem } from "../base/problem.js";
-import { closestOf } from "../base/spelling.js";
-import { BadInput } from "../experiments/input/bad-input.js";
-import { formatProblem } from "../kube/read/problems.js";
-import type { RenderedRepository } from "../repository/repository.js";
-import type { Environment } from "../repository/types.js";
-import type { CheckConfig } from "./config.js";
-import type { Checked, FixedSources } from "./fixes/at-source.js";
-import type { OpenedEnvironments, OpenOptions } from "./open-environments.js";
+import { namePattern } from "../base/name-pattern.ts";
+import type { Problem } from "../base/problem.ts";
+import { closestOf } from "../base/spelling.ts";
+import { BadInput } from "../experiments/input/bad-input.ts";
+import { formatProblem } from "../kube/read/problems.ts";
+import type { RenderedRepository } from "../repository/repository.ts";
+import type { Environment } from "../repository/types.ts";
+import type { CheckConfig } from "./config.ts";
+import type { Checked, FixedSources } from "./fixes/at-source.ts";
+import type { OpenedEnvironments, OpenOptions } from "./open-environments.ts";
 
 type Rated<One> = One & Pick<Environment, "exclusion"> & { readonly isProduction: boolean };
 

@@ -1,21 +1,21 @@
 /** What the check knows about the providers of the whole cluster's nodes, and what it assumes of them. */
 
-import { durationText } from "../base/units/duration-text.js";
-import { listText, nameText } from "../base/words.js";
-import type { Model } from "../cluster/model/model.js";
-import { LABEL_CAPACITY_TYPE } from "../kube/api/karpenter.js";
-import type { Node } from "../kube/api/nodes.js";
-import { repairAssumptions, spotAssumption, upgradeAssumptions } from "../kube/providers/assumptions.js";
-import { spotNodesOf } from "../kube/providers/detect.js";
-import { expires, poolFinder } from "../kube/providers/pools.js";
-import { productOf } from "../kube/providers/products.js";
-import { PROVIDERS } from "../kube/providers/table.js";
-import type { Guess } from "../scenario/init/part.js";
-import type { TopologyNode } from "../topology/topology.js";
-import type { CheckedCluster } from "./cluster.js";
-import { BOOT_TIME } from "./trials/fixed-settings.js";
-import type { Symptom } from "./trials/types.js";
-import { ASSUMED_POOL_SIZE, EXPIRING_AT_ONCE } from "./trials/upgrades.js";
+import { durationText } from "../base/units/duration-text.ts";
+import { listText, nameText } from "../base/words.ts";
+import type { Model } from "../cluster/model/model.ts";
+import { LABEL_CAPACITY_TYPE } from "../kube/api/karpenter.ts";
+import type { Node } from "../kube/api/nodes.ts";
+import { repairAssumptions, spotAssumption, upgradeAssumptions } from "../kube/providers/assumptions.ts";
+import { spotNodesOf } from "../kube/providers/detect.ts";
+import { expires, poolFinder } from "../kube/providers/pools.ts";
+import { productOf } from "../kube/providers/products.ts";
+import { PROVIDERS } from "../kube/providers/table.ts";
+import type { Guess } from "../scenario/init/part.ts";
+import type { TopologyNode } from "../topology/topology.ts";
+import type { CheckedCluster } from "./cluster.ts";
+import { BOOT_TIME } from "./trials/fixed-settings.ts";
+import type { Symptom } from "./trials/types.ts";
+import { ASSUMED_POOL_SIZE, EXPIRING_AT_ONCE } from "./trials/upgrades.ts";
 
 /** The number of nodes in each pool, by its key. */
 export function poolSizes(model: Model): Record<string, number> {

@@ -1,8 +1,8 @@
 /** The order in which a check shows its findings. Findings that tie keep their order by the length of the outage. */
-import { PRODUCTION } from "../base/check/production-name.js";
-import { type Finding, SEVERITIES } from "../base/check/result.js";
-import type { ReviewedFinding } from "../base/check/review.js";
-import { ruleOf } from "./rules/list.js";
+import { PRODUCTION } from "../base/check/production-name.ts";
+import { type Finding, SEVERITIES } from "../base/check/result.ts";
+import type { ReviewedFinding } from "../base/check/review.ts";
+import { ruleOf } from "./rules/list.ts";
 
 export function rankedFindings(findings: readonly ReviewedFinding[]): ReviewedFinding[] {
   const keys = [

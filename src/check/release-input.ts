@@ -1,15 +1,15 @@
 /** Turns the releases of one environment into the input of a check. What cannot be used is named, and stops nothing. */
 
-import type { Omission, Problem } from "../base/problem.js";
-import { omissionAt } from "../kube/read/omissions.js";
-import { formatProblem, Problems, strictErrors } from "../kube/read/problems.js";
-import type { YamlDocument } from "../kube/read/yaml-document.js";
-import { deployedBy, nameField, omissionTypeOf } from "../repository/deployed.js";
-import type { Blocked } from "../repository/expand.js";
-import type { Release } from "../repository/types.js";
-import { readWithGroups } from "../scenario/init/manifests.js";
-import { CHECK_READING } from "./input.js";
-import { hasWorkload, unreadObjects } from "./unread.js";
+import type { Omission, Problem } from "../base/problem.ts";
+import { omissionAt } from "../kube/read/omissions.ts";
+import { formatProblem, Problems, strictErrors } from "../kube/read/problems.ts";
+import type { YamlDocument } from "../kube/read/yaml-document.ts";
+import { deployedBy, nameField, omissionTypeOf } from "../repository/deployed.ts";
+import type { Blocked } from "../repository/expand.ts";
+import type { Release } from "../repository/types.ts";
+import { readWithGroups } from "../scenario/init/manifests.ts";
+import { CHECK_READING } from "./input.ts";
+import { hasWorkload, unreadObjects } from "./unread.ts";
 
 export interface ReadReleases {
   readonly documents: readonly YamlDocument[];

@@ -1,12 +1,12 @@
 /** The scenarios that repeat the trials of findings. */
 
-import type { Finding } from "../base/check/result.js";
-import { commandLine } from "../base/command-line.js";
-import type { TextFile } from "../kube/read/texts.js";
-import { MANIFESTS_FOLDER, manifestFiles } from "../scenario/init/snapshot.js";
-import { draftOf, QUESTION, scenarioText } from "../scenario/init/text.js";
-import type { ScenarioFields } from "../scenario/schema/scenario.js";
-import type { PendingJob } from "./jobs.js";
+import type { Finding } from "../base/check/result.ts";
+import { commandLine } from "../base/command-line.ts";
+import type { TextFile } from "../kube/read/texts.ts";
+import { MANIFESTS_FOLDER, manifestFiles } from "../scenario/init/snapshot.ts";
+import { draftOf, QUESTION, scenarioText } from "../scenario/init/text.ts";
+import type { ScenarioFields } from "../scenario/schema/scenario.ts";
+import type { PendingJob } from "./jobs.ts";
 
 export interface Replay extends Required<Pick<Finding, "id" | "title" | "scenario">> {
   readonly job: PendingJob;

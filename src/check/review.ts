@@ -1,21 +1,21 @@
 /** Decides whether a check passes, from its findings, the accepted ones, the baseline and `--fail-on`. */
 
-import type { CheckResult, Finding, Intent, Location } from "../base/check/result.js";
-import { TRIAL_NOUNS } from "../base/check/result.js";
+import type { CheckResult, Finding, Intent, Location } from "../base/check/result.ts";
+import { TRIAL_NOUNS } from "../base/check/result.ts";
 import {
   type AcceptedFinding,
   type CheckReview,
   type FailOn,
   isAtLeast,
   type ReviewedFinding,
-} from "../base/check/review.js";
-import { namePattern } from "../base/name-pattern.js";
-import { uncheckedRecord } from "../base/released-problems.js";
-import { closestOf } from "../base/spelling.js";
-import { formatProblem } from "../kube/read/problems.js";
-import type { Baseline } from "../scenario/check/baseline.js";
-import { compareWithBaseline } from "./baseline.js";
-import { type AcceptedPattern, type CheckConfig, NO_CONFIG } from "./config.js";
+} from "../base/check/review.ts";
+import { namePattern } from "../base/name-pattern.ts";
+import { uncheckedRecord } from "../base/released-problems.ts";
+import { closestOf } from "../base/spelling.ts";
+import { formatProblem } from "../kube/read/problems.ts";
+import type { Baseline } from "../scenario/check/baseline.ts";
+import { compareWithBaseline } from "./baseline.ts";
+import { type AcceptedPattern, type CheckConfig, NO_CONFIG } from "./config.ts";
 
 export interface ReviewOptions {
   readonly config?: CheckConfig | undefined;

@@ -1,14 +1,14 @@
 /** Names the objects that may belong to the workloads of another environment than their own. */
 
-import type { Omission } from "../base/problem.js";
-import { mappingAt } from "../base/units/plain-data.js";
-import { Field } from "../kube/read/field.js";
-import { omissionAt } from "../kube/read/omissions.js";
-import { Problems } from "../kube/read/problems.js";
-import type { YamlDocument } from "../kube/read/yaml-document.js";
-import { workloadKindOf } from "../kube/rules/workload-kinds.js";
-import { namespaceOf, textAt } from "../repository/deployers/context.js";
-import { isCompanionKind } from "../repository/environments.js";
+import type { Omission } from "../base/problem.ts";
+import { mappingAt } from "../base/units/plain-data.ts";
+import { Field } from "../kube/read/field.ts";
+import { omissionAt } from "../kube/read/omissions.ts";
+import { Problems } from "../kube/read/problems.ts";
+import type { YamlDocument } from "../kube/read/yaml-document.ts";
+import { workloadKindOf } from "../kube/rules/workload-kinds.ts";
+import { namespaceOf, textAt } from "../repository/deployers/context.ts";
+import { isCompanionKind } from "../repository/environments.ts";
 
 const REASON = "it is not known which workloads it is deployed with; list the sources in seatrial.yaml";
 

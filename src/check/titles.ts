@@ -1,12 +1,12 @@
 /** The first line of a finding. */
-import { conditionText } from "../base/check/condition-text.js";
-import type { Finding, Severity, Trial, TrialOutcome } from "../base/check/result.js";
-import type { DrainLimit } from "../base/metrics/conditions.js";
-import { percentText } from "../base/metrics/metric-text.js";
-import { counted } from "../base/text-table.js";
-import { secondsText } from "../base/units/duration-text.js";
-import { nameText, subjectText } from "../base/words.js";
-import type { Defect, Symptom } from "./trials/types.js";
+import { conditionText } from "../base/check/condition-text.ts";
+import type { Finding, Severity, Trial, TrialOutcome } from "../base/check/result.ts";
+import type { DrainLimit } from "../base/metrics/conditions.ts";
+import { percentText } from "../base/metrics/metric-text.ts";
+import { counted } from "../base/text-table.ts";
+import { secondsText } from "../base/units/duration-text.ts";
+import { nameText, subjectText } from "../base/words.ts";
+import type { Defect, Symptom } from "./trials/types.ts";
 
 export interface TitleParts extends Omit<TrialOutcome, "isAvoidable">, Pick<Symptom, "subset" | "isWorker"> {
   readonly severity: Severity;

@@ -9,14 +9,14 @@ import type {
   Severity,
   TrialKind,
   TrialOutcome,
-} from "../base/check/result.js";
-import type { Omission } from "../base/problem.js";
-import type { Micros } from "../base/units/time.js";
-import type { TextFile } from "../kube/read/texts.js";
-import type { YamlDocument } from "../kube/read/yaml-document.js";
-import type { ObjectField } from "../remedies/manifests/edits.js";
-import type { ClusterFacts, OwnSettings } from "../scenario/init/facts.js";
-import type { SlowStart } from "./trials/types.js";
+} from "../base/check/result.ts";
+import type { Omission } from "../base/problem.ts";
+import type { Micros } from "../base/units/time.ts";
+import type { TextFile } from "../kube/read/texts.ts";
+import type { YamlDocument } from "../kube/read/yaml-document.ts";
+import type { ObjectField } from "../remedies/manifests/edits.ts";
+import type { ClusterFacts, OwnSettings } from "../scenario/init/facts.ts";
+import type { SlowStart } from "./trials/types.ts";
 
 export interface CheckInput {
   readonly name: string;

@@ -4,18 +4,18 @@
  */
 
 import { posix } from "node:path";
-import type { Omission } from "../base/problem.js";
-import { groupOf, isCustomGroup } from "../kube/read/api-groups.js";
-import { itemsOf } from "../kube/read/api-rules/rule.js";
-import { encryptionOf } from "../kube/read/encrypted-files.js";
-import { Field } from "../kube/read/field.js";
-import type { FileSource } from "../kube/read/file-source.js";
-import { transientKindOf } from "../kube/read/install-hooks.js";
-import { identityOf, omissionAt, omittedPath } from "../kube/read/omissions.js";
-import { Problems } from "../kube/read/problems.js";
-import { isKustomization } from "../kube/read/unrendered-sources.js";
-import { isWorkload, subjectOf, workloadKindOf } from "../kube/rules/workload-kinds.js";
-import { type FoundManifests, IGNORED_FOLDERS } from "../scenario/init/manifests.js";
+import type { Omission } from "../base/problem.ts";
+import { groupOf, isCustomGroup } from "../kube/read/api-groups.ts";
+import { itemsOf } from "../kube/read/api-rules/rule.ts";
+import { encryptionOf } from "../kube/read/encrypted-files.ts";
+import { Field } from "../kube/read/field.ts";
+import type { FileSource } from "../kube/read/file-source.ts";
+import { transientKindOf } from "../kube/read/install-hooks.ts";
+import { identityOf, omissionAt, omittedPath } from "../kube/read/omissions.ts";
+import { Problems } from "../kube/read/problems.ts";
+import { isKustomization } from "../kube/read/unrendered-sources.ts";
+import { isWorkload, subjectOf, workloadKindOf } from "../kube/rules/workload-kinds.ts";
+import { type FoundManifests, IGNORED_FOLDERS } from "../scenario/init/manifests.ts";
 
 export const RUNS_TO_COMPLETION = "it runs to completion, so it gets no trials";
 

@@ -3,11 +3,11 @@
  * so figures count as worse only if they grow by more than such an edit can explain.
  */
 
-import { SEVERITIES, TRIAL_NOUNS } from "../base/check/result.js";
-import { amountText, percentText, requestsText } from "../base/metrics/metric-text.js";
-import { counted } from "../base/text-table.js";
-import { secondsText } from "../base/units/duration-text.js";
-import type { BaselineFinding, BaselineOutcome } from "../scenario/check/baseline.js";
+import { SEVERITIES, TRIAL_NOUNS } from "../base/check/result.ts";
+import { amountText, percentText, requestsText } from "../base/metrics/metric-text.ts";
+import { counted } from "../base/text-table.ts";
+import { secondsText } from "../base/units/duration-text.ts";
+import type { BaselineFinding, BaselineOutcome } from "../scenario/check/baseline.ts";
 
 /** A figure is clearly higher if it exceeds the earlier one times `factor`, plus `margin`. */
 const NOISE = {

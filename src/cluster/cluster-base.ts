@@ -7,27 +7,27 @@
  * writes to etcd. Each service therefore receives the `ClusterCore` before all services have been added to
  * it. Reading a service that has not been built yet fails an assertion.
  */
-import { fail } from "../base/assert.js";
-import type { Replication, RunTables } from "../base/metrics/replication.js";
-import type { Micros } from "../base/units/time.js";
-import type { RandomStreams } from "../engine/random.js";
-import { Simulation, type SimulationPart } from "../engine/simulation.js";
-import type { PluginFactory } from "../policies/framework/plugin.js";
-import type { Component } from "./component.js";
-import { ComponentList } from "./component-list.js";
-import { type Clock, type ClusterCore, Noise } from "./core.js";
-import type { EarlyEnd } from "./early-end.js";
-import { EVENT_NAMES, type EventName } from "./events.js";
-import { withTimeToFinish } from "./finish-jobs.js";
-import type { Actors } from "./manual-actions/actors.js";
-import type { Membership } from "./membership.js";
-import type { Model, PolicyModel, RunOptions } from "./model/model.js";
-import type { PairedRuns } from "./paired-runs.js";
-import type { Rest } from "./rest.js";
-import { withDatabaseCauses } from "./results/conditions-leaders.js";
-import type { ClusterRecorder } from "./results/recorder.js";
-import { hasRepair, withRunbookStages } from "./results/runbook-stages.js";
-import type { ClusterStore } from "./store/store.js";
+import { fail } from "../base/assert.ts";
+import type { Replication, RunTables } from "../base/metrics/replication.ts";
+import type { Micros } from "../base/units/time.ts";
+import type { RandomStreams } from "../engine/random.ts";
+import { Simulation, type SimulationPart } from "../engine/simulation.ts";
+import type { PluginFactory } from "../policies/framework/plugin.ts";
+import type { Component } from "./component.ts";
+import { ComponentList } from "./component-list.ts";
+import { type Clock, type ClusterCore, Noise } from "./core.ts";
+import type { EarlyEnd } from "./early-end.ts";
+import { EVENT_NAMES, type EventName } from "./events.ts";
+import { withTimeToFinish } from "./finish-jobs.ts";
+import type { Actors } from "./manual-actions/actors.ts";
+import type { Membership } from "./membership.ts";
+import type { Model, PolicyModel, RunOptions } from "./model/model.ts";
+import type { PairedRuns } from "./paired-runs.ts";
+import type { Rest } from "./rest.ts";
+import { withDatabaseCauses } from "./results/conditions-leaders.ts";
+import type { ClusterRecorder } from "./results/recorder.ts";
+import { hasRepair, withRunbookStages } from "./results/runbook-stages.ts";
+import type { ClusterStore } from "./store/store.ts";
 
 /** This is a base class so that the field initialisers of its subclasses can use the constructor's arguments. */
 export abstract class ClusterBase<Store extends ClusterStore> {

@@ -1,14 +1,14 @@
 /** Calls the components of a cluster in order, and combines their handlers and their results. */
-import { assert, fail } from "../base/assert.js";
-import type { FailureTarget } from "../base/failures/targets.js";
-import type { RunTables, SeriesTable } from "../base/metrics/replication.js";
-import { everyPair } from "../base/units/lists.js";
-import type { Micros } from "../base/units/time.js";
-import type { IdleHandlers } from "../engine/idle-timers.js";
-import type { Handler, Handlers } from "../engine/simulation.js";
-import type { Component, Reconfiguration } from "./component.js";
-import { EVENT_NAMES, type EventName } from "./events.js";
-import type { EtcdLoss } from "./results/etcd-losses.js";
+import { assert, fail } from "../base/assert.ts";
+import type { FailureTarget } from "../base/failures/targets.ts";
+import type { RunTables, SeriesTable } from "../base/metrics/replication.ts";
+import { everyPair } from "../base/units/lists.ts";
+import type { Micros } from "../base/units/time.ts";
+import type { IdleHandlers } from "../engine/idle-timers.ts";
+import type { Handler, Handlers } from "../engine/simulation.ts";
+import type { Component, Reconfiguration } from "./component.ts";
+import { EVENT_NAMES, type EventName } from "./events.ts";
+import type { EtcdLoss } from "./results/etcd-losses.ts";
 
 export class ComponentList {
   readonly #components: Component[] = [];

@@ -1,17 +1,17 @@
 /** The interface between a cluster and each of its components. cluster.ts has the list of components. */
 
-import type { FailureTarget } from "../base/failures/targets.js";
-import type { ConditionRow } from "../base/metrics/conditions.js";
-import type { IsolationTables } from "../base/metrics/isolation.js";
-import type { Measurement } from "../base/metrics/metric-table.js";
-import type { QueueRow } from "../base/metrics/queues.js";
-import type { SeriesTable } from "../base/metrics/replication.js";
-import type { Micros } from "../base/units/time.js";
-import type { IdleHandlers } from "../engine/idle-timers.js";
-import type { Handlers } from "../engine/simulation.js";
-import type { EventName } from "./events.js";
-import type { ActorStep } from "./model/manual-actions.js";
-import type { EtcdLoss } from "./results/etcd-losses.js";
+import type { FailureTarget } from "../base/failures/targets.ts";
+import type { ConditionRow } from "../base/metrics/conditions.ts";
+import type { IsolationTables } from "../base/metrics/isolation.ts";
+import type { Measurement } from "../base/metrics/metric-table.ts";
+import type { QueueRow } from "../base/metrics/queues.ts";
+import type { SeriesTable } from "../base/metrics/replication.ts";
+import type { Micros } from "../base/units/time.ts";
+import type { IdleHandlers } from "../engine/idle-timers.ts";
+import type { Handlers } from "../engine/simulation.ts";
+import type { EventName } from "./events.ts";
+import type { ActorStep } from "./model/manual-actions.ts";
+import type { EtcdLoss } from "./results/etcd-losses.ts";
 
 /**
  * All members are optional, so a component implements only those that it needs. The cluster calls each hook

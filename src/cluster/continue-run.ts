@@ -4,9 +4,9 @@
  * The continued run must equal one that had the later horizon from the start. That holds only if no component's behaviour
  * depends on the horizon, so a component that reads `model.horizonUs` for anything but its results must be named here.
  */
-import type { Micros } from "../base/units/time.js";
-import type { Model } from "./model/model.js";
-import type { Simulated } from "./simulate.js";
+import type { Micros } from "../base/units/time.ts";
+import type { Model } from "./model/model.ts";
+import type { Simulated } from "./simulate.ts";
 
 export function canContinue(model: Model): boolean {
   const { horizonUs, load, arrivals, autoscaling, finishJobs, rollouts, actors, failures } = model;

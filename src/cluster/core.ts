@@ -1,20 +1,20 @@
 /** The services that all components of a cluster share, and their interfaces. cluster.ts builds the components. */
 
-import type { ProviderFault } from "../base/failures/fault-injector.js";
-import type { ProviderCall } from "../base/metrics/conditions.js";
-import type { Micros } from "../base/units/time.js";
-import type { Variate } from "../base/units/variate.js";
-import { DelayTable } from "../engine/delay-table.js";
-import { type CounterBasedStream, type RandomStreams, uniformOf } from "../engine/random.js";
-import type { Simulation } from "../engine/simulation.js";
-import type { Route } from "../topology/routing.js";
-import type { EventName } from "./events.js";
-import type { Model } from "./model/model.js";
-import type { Hops } from "./network/hops.js";
-import type { Observer } from "./observer.js";
-import type { PodRecord } from "./store/records.js";
-import type { ClusterStore } from "./store/store.js";
-import type { ApiChange, ApiWrite, ApplyOutcome } from "./store/writes.js";
+import type { ProviderFault } from "../base/failures/fault-injector.ts";
+import type { ProviderCall } from "../base/metrics/conditions.ts";
+import type { Micros } from "../base/units/time.ts";
+import type { Variate } from "../base/units/variate.ts";
+import { DelayTable } from "../engine/delay-table.ts";
+import { type CounterBasedStream, type RandomStreams, uniformOf } from "../engine/random.ts";
+import type { Simulation } from "../engine/simulation.ts";
+import type { Route } from "../topology/routing.ts";
+import type { EventName } from "./events.ts";
+import type { Model } from "./model/model.ts";
+import type { Hops } from "./network/hops.ts";
+import type { Observer } from "./observer.ts";
+import type { PodRecord } from "./store/records.ts";
+import type { ClusterStore } from "./store/store.ts";
+import type { ApiChange, ApiWrite, ApplyOutcome } from "./store/writes.ts";
 
 /** The part of the simulation engine that components use: the clock and the event queue. */
 export type Clock = Pick<

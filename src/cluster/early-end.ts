@@ -3,12 +3,12 @@
  * take hours, although most failures trigger none. Each run therefore lasts only until the runbooks that it has
  * triggered have ended, and the cluster has had time to settle after them.
  */
-import type { Micros } from "../base/units/time.js";
-import type { Simulation } from "../engine/simulation.js";
-import type { EventName } from "./events.js";
-import { lastRepairUs } from "./failures/failure-times.js";
-import type { Actors } from "./manual-actions/actors.js";
-import type { Model, SettlingTimes } from "./model/model.js";
+import type { Micros } from "../base/units/time.ts";
+import type { Simulation } from "../engine/simulation.ts";
+import type { EventName } from "./events.ts";
+import { lastRepairUs } from "./failures/failure-times.ts";
+import type { Actors } from "./manual-actions/actors.ts";
+import type { Model, SettlingTimes } from "./model/model.ts";
 
 export class EarlyEnd {
   /** Whether the run has ended because nothing more was to be expected. */

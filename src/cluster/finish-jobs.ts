@@ -3,15 +3,15 @@
  * suits all runs: an early one censors the waits, and a late one dilutes time averages with idle time. Each run therefore
  * continues after the last arrival for as long as its jobs make progress.
  */
-import { DAY, MINUTE, type Micros, SECOND } from "../base/units/time.js";
-import type { Simulation } from "../engine/simulation.js";
-import type { EventName } from "./events.js";
-import type { Failures } from "./failures/failures.js";
-import type { Model } from "./model/model.js";
-import { endOfJob, jobOutcomes } from "./results/jobs.js";
-import type { PodRecord } from "./store/records.js";
-import type { ClusterStore } from "./store/store.js";
-import type { Arrivals } from "./workload-changes/arrivals.js";
+import { DAY, MINUTE, type Micros, SECOND } from "../base/units/time.ts";
+import type { Simulation } from "../engine/simulation.ts";
+import type { EventName } from "./events.ts";
+import type { Failures } from "./failures/failures.ts";
+import type { Model } from "./model/model.ts";
+import { endOfJob, jobOutcomes } from "./results/jobs.ts";
+import type { PodRecord } from "./store/records.ts";
+import type { ClusterStore } from "./store/store.ts";
+import type { Arrivals } from "./workload-changes/arrivals.ts";
 
 /**
  * The jobs that are left count as stuck if none has run for this long. It covers the scheduler's retry of

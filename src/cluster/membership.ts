@@ -1,14 +1,14 @@
 /** What one of several clusters knows of the others. All ids and records here are the cluster's own. */
-import type { Simulation } from "../engine/simulation.js";
-import type { Applications } from "./applications/applications.js";
-import type { Component } from "./component.js";
-import type { RoleLabels } from "./core.js";
-import type { StartedPods } from "./discovery/discovery.js";
-import type { EventName } from "./events.js";
-import type { LoadUsage } from "./load/load.js";
-import type { SharedObserver } from "./observer.js";
-import type { ClusterStore } from "./store/store.js";
-import type { ServingPods } from "./traffic/endpoints.js";
+import type { Simulation } from "../engine/simulation.ts";
+import type { Applications } from "./applications/applications.ts";
+import type { Component } from "./component.ts";
+import type { RoleLabels } from "./core.ts";
+import type { StartedPods } from "./discovery/discovery.ts";
+import type { EventName } from "./events.ts";
+import type { LoadUsage } from "./load/load.ts";
+import type { SharedObserver } from "./observer.ts";
+import type { ClusterStore } from "./store/store.ts";
+import type { ServingPods } from "./traffic/endpoints.ts";
 
 export interface Membership {
   readonly sim: Simulation<EventName>;

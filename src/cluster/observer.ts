@@ -4,17 +4,17 @@
  * and never influences the simulation.
  */
 
-import type { FailureTarget } from "../base/failures/targets.js";
-import type { Eviction, Shortage } from "../base/metrics/cause-facts.js";
-import type { CauseKindName, ImageWait } from "../base/metrics/cause-kinds.js";
-import type { ConditionRow } from "../base/metrics/conditions.js";
-import type { PendingReasons } from "../base/metrics/pending-reasons.js";
-import type { WaitReason } from "../base/metrics/wait-reasons.js";
-import type { Micros } from "../base/units/time.js";
-import type { RolloutRecord, SyncResult } from "./controllers/sync-result.js";
-import type { PathChange } from "./entry-points/path-change.js";
-import type { PodRecord } from "./store/records.js";
-import type { NewPod } from "./store/writes.js";
+import type { FailureTarget } from "../base/failures/targets.ts";
+import type { Eviction, Shortage } from "../base/metrics/cause-facts.ts";
+import type { CauseKindName, ImageWait } from "../base/metrics/cause-kinds.ts";
+import type { ConditionRow } from "../base/metrics/conditions.ts";
+import type { PendingReasons } from "../base/metrics/pending-reasons.ts";
+import type { WaitReason } from "../base/metrics/wait-reasons.ts";
+import type { Micros } from "../base/units/time.ts";
+import type { RolloutRecord, SyncResult } from "./controllers/sync-result.ts";
+import type { PathChange } from "./entry-points/path-change.ts";
+import type { PodRecord } from "./store/records.ts";
+import type { NewPod } from "./store/writes.ts";
 
 /** A pod's observable transitions. */
 export type PodTransition =

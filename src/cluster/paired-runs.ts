@@ -4,11 +4,11 @@
  *
  * From then on, their short delays differ as those of two seeds do, because such random numbers depend on the time.
  */
-import type { CauseRow } from "../base/metrics/causes.js";
-import type { Micros } from "../base/units/time.js";
-import type { Model } from "./model/model.js";
-import type { SuccessHistory } from "./requests/success-history.js";
-import type { Simulated } from "./simulate.js";
+import type { CauseRow } from "../base/metrics/causes.ts";
+import type { Micros } from "../base/units/time.ts";
+import type { Model } from "./model/model.ts";
+import type { SuccessHistory } from "./requests/success-history.ts";
+import type { Simulated } from "./simulate.ts";
 
 /** It replaces these fields of the run's own model, which has only one of the failures with `separateRuns`. */
 export type RunChange = Partial<Pick<Model, "failures" | "actors" | "reseededUs">>;

@@ -13,17 +13,17 @@
  * With `RunOptions.reference`, a cluster does not have this component.
  */
 
-import { MINUTE, type Micros, SECOND } from "../base/units/time.js";
-import type { Simulation } from "../engine/simulation.js";
-import type { Applications } from "./applications/applications.js";
-import { EarlyEnd } from "./early-end.js";
-import type { EventName } from "./events.js";
-import type { Load } from "./load/load.js";
-import type { Actors } from "./manual-actions/actors.js";
-import { RESTART_MAX_US } from "./model/fixed-timers.js";
-import type { Model, RunOptions } from "./model/model.js";
-import type { ClusterStore } from "./store/store.js";
-import type { Traffic } from "./traffic/traffic.js";
+import { MINUTE, type Micros, SECOND } from "../base/units/time.ts";
+import type { Simulation } from "../engine/simulation.ts";
+import type { Applications } from "./applications/applications.ts";
+import { EarlyEnd } from "./early-end.ts";
+import type { EventName } from "./events.ts";
+import type { Load } from "./load/load.ts";
+import type { Actors } from "./manual-actions/actors.ts";
+import { RESTART_MAX_US } from "./model/fixed-timers.ts";
+import type { Model, RunOptions } from "./model/model.ts";
+import type { ClusterStore } from "./store/store.ts";
+import type { Traffic } from "./traffic/traffic.ts";
 
 interface RestingParts {
   readonly sim: Simulation<EventName>;

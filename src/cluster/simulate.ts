@@ -1,27 +1,27 @@
 /** Simulates one run. The result depends only on the arguments. */
 
-import { assert } from "../base/assert.js";
-import type { Replication } from "../base/metrics/replication.js";
-import type { Micros } from "../base/units/time.js";
-import type { PluginFactory } from "../policies/framework/plugin.js";
-import { registryWith } from "../policies/registry.js";
-import { combinedMetrics } from "./applications/instances.js";
-import { Cluster } from "./cluster.js";
-import { ClusterSet } from "./cluster-set/cluster-set.js";
-import { withEtcdWriteLatency } from "./etcd/commit-latency.js";
-import { Invariants } from "./invariants/invariants.js";
-import { withInconsistencyWarnings } from "./invariants/result-invariants.js";
-import { TrafficInvariants } from "./invariants/traffic-invariants.js";
-import { openRecoveries } from "./manual-actions/open-recoveries.js";
-import type { Model, PolicyModel, RunOptions } from "./model/model.js";
-import type { PairedRuns, RunChange } from "./paired-runs.js";
-import { dataPodsOf, workloadPodsOf } from "./results/data-pods.js";
-import { withLossesByFailure } from "./results/losses-in-turn.js";
-import { randomnessOf } from "./results/randomness.js";
-import { modelForRun, roundOf, streamsForRun } from "./under-policy.js";
-import { singleStoreLosses } from "./volumes/stored-data.js";
-import { withVolumeLosses } from "./volumes/volume-losses.js";
-import type { WarmUp } from "./warm-up.js";
+import { assert } from "../base/assert.ts";
+import type { Replication } from "../base/metrics/replication.ts";
+import type { Micros } from "../base/units/time.ts";
+import type { PluginFactory } from "../policies/framework/plugin.ts";
+import { registryWith } from "../policies/registry.ts";
+import { combinedMetrics } from "./applications/instances.ts";
+import { Cluster } from "./cluster.ts";
+import { ClusterSet } from "./cluster-set/cluster-set.ts";
+import { withEtcdWriteLatency } from "./etcd/commit-latency.ts";
+import { Invariants } from "./invariants/invariants.ts";
+import { withInconsistencyWarnings } from "./invariants/result-invariants.ts";
+import { TrafficInvariants } from "./invariants/traffic-invariants.ts";
+import { openRecoveries } from "./manual-actions/open-recoveries.ts";
+import type { Model, PolicyModel, RunOptions } from "./model/model.ts";
+import type { PairedRuns, RunChange } from "./paired-runs.ts";
+import { dataPodsOf, workloadPodsOf } from "./results/data-pods.ts";
+import { withLossesByFailure } from "./results/losses-in-turn.ts";
+import { randomnessOf } from "./results/randomness.ts";
+import { modelForRun, roundOf, streamsForRun } from "./under-policy.ts";
+import { singleStoreLosses } from "./volumes/stored-data.ts";
+import { withVolumeLosses } from "./volumes/volume-losses.ts";
+import type { WarmUp } from "./warm-up.ts";
 
 /** The one cluster of a run, or the set of its clusters. */
 export type Simulated = Cluster | ClusterSet;

@@ -3,14 +3,14 @@
  * descheduler or isolation rules, and it can leave out workloads.
  */
 
-import { isDeepEqual } from "../base/units/plain-data.js";
-import { RandomStreams } from "../engine/random.js";
-import { subjectOf } from "../kube/rules/workload-kinds.js";
-import type { AutoscalingModel } from "./autoscaling/rules/model.js";
-import { Enforcement } from "./isolation/rules/enforce.js";
-import { arrivingWorkload } from "./isolation/rules/workloads.js";
-import { failuresWith } from "./model/failures.js";
-import type { Model, PolicyModel } from "./model/model.js";
+import { isDeepEqual } from "../base/units/plain-data.ts";
+import { RandomStreams } from "../engine/random.ts";
+import { subjectOf } from "../kube/rules/workload-kinds.ts";
+import type { AutoscalingModel } from "./autoscaling/rules/model.ts";
+import { Enforcement } from "./isolation/rules/enforce.ts";
+import { arrivingWorkload } from "./isolation/rules/workloads.ts";
+import { failuresWith } from "./model/failures.ts";
+import type { Model, PolicyModel } from "./model/model.ts";
 
 /** Returns the model of one run. Of the failures with `separateRuns`, it has only the one whose turn it is. */
 export function modelForRun(all: Model, policy: PolicyModel, replication: number): Model {

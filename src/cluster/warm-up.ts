@@ -7,14 +7,14 @@
  * copies what it remembers of the start (`Component.takeOver`). From there on, the run equals one with a warm-up of its
  * own, which test/cluster/warm-up.slow.test.ts compares it with.
  */
-import { everyPair } from "../base/units/lists.js";
-import { type Micros, SECOND } from "../base/units/time.js";
-import type { PluginFactory } from "../policies/framework/plugin.js";
-import { Cluster } from "./cluster.js";
-import type { EventName } from "./events.js";
-import type { Model, PolicyModel, RunOptions } from "./model/model.js";
-import type { TimedWrite } from "./store/writes.js";
-import { modelForRun, streamsForRun } from "./under-policy.js";
+import { everyPair } from "../base/units/lists.ts";
+import { type Micros, SECOND } from "../base/units/time.ts";
+import type { PluginFactory } from "../policies/framework/plugin.ts";
+import { Cluster } from "./cluster.ts";
+import type { EventName } from "./events.ts";
+import type { Model, PolicyModel, RunOptions } from "./model/model.ts";
+import type { TimedWrite } from "./store/writes.ts";
+import { modelForRun, streamsForRun } from "./under-policy.ts";
 
 type Feature = { [Key in keyof Model]-?: undefined extends Model[Key] ? Key : never }[keyof Model];
 

@@ -1,11 +1,11 @@
 /** Explains measured data loss by the lag of the copy that took over. */
-import type { Micros } from "../base/units/time.js";
-import { nameText } from "../base/words.js";
-import { storeRulesOf } from "../cluster/applications/rules/places.js";
-import { APPLICATION_DEFAULTS } from "../scenario/defaults.js";
-import { durationUs, fullReference } from "../scenario/scalars.js";
-import type { Calibration, CalibrationSources } from "./calibrate.js";
-import type { ComparedStage } from "./compare.js";
+import type { Micros } from "../base/units/time.ts";
+import { nameText } from "../base/words.ts";
+import { storeRulesOf } from "../cluster/applications/rules/places.ts";
+import { APPLICATION_DEFAULTS } from "../scenario/defaults.ts";
+import { durationUs, fullReference } from "../scenario/scalars.ts";
+import type { Calibration, CalibrationSources } from "./calibrate.ts";
+import type { ComparedStage } from "./compare.ts";
 
 type Lag = Pick<Calibration, "path" | "beforeUs">;
 

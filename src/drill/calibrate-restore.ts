@@ -1,10 +1,10 @@
 /** Derives the times of a backup or a delayed replica from a restore to a separate system. */
-import type { CopySource } from "../base/metrics/damage-facts.js";
-import { nameText } from "../base/words.js";
-import { storeOf, storeRulesOf } from "../cluster/applications/rules/places.js";
-import { durationUs, fullReference } from "../scenario/scalars.js";
-import type { Calibration, CalibrationSources } from "./calibrate.js";
-import type { ComparedStage } from "./compare.js";
+import type { CopySource } from "../base/metrics/damage-facts.ts";
+import { nameText } from "../base/words.ts";
+import { storeOf, storeRulesOf } from "../cluster/applications/rules/places.ts";
+import { durationUs, fullReference } from "../scenario/scalars.ts";
+import type { Calibration, CalibrationSources } from "./calibrate.ts";
+import type { ComparedStage } from "./compare.ts";
 
 /** The stage can include a step's `duration` and a promotion, so only its difference goes to the input. */
 export function restoreTime(

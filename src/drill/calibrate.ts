@@ -3,31 +3,31 @@
  * Nothing is fitted to a total, so a difference without such an input remains a difference.
  */
 
-import { sumOf } from "../base/units/lists.js";
-import { valueAt } from "../base/units/plain-data.js";
-import { MINUTE, type Micros, SECOND } from "../base/units/time.js";
-import { nameText } from "../base/words.js";
-import { storeOf, storeRulesOf } from "../cluster/applications/rules/places.js";
-import { assumedStepUs } from "../cluster/applications/rules/procedures.js";
-import { hasOnlyShortShifts, includesTtl, isShiftStep } from "../cluster/entry-points/dns-shifts.js";
-import type { DnsEntryPointModel } from "../cluster/entry-points/rules/model.js";
-import { clustersOf } from "../cluster/model/clusters.js";
-import type { Model } from "../cluster/model/model.js";
-import { gracePeriodsOf } from "../cluster/results/grace-periods.js";
-import { mean } from "../engine/variates.js";
-import { isFormerlyPrintedTime } from "../migration/drill-sheet.js";
-import type { Exercise } from "../outages/exercises.js";
-import { fullReference } from "../scenario/scalars.js";
-import type { ScenarioSpec } from "../scenario/schema/scenario.js";
-import { replicationLag } from "./calibrate-lag.js";
-import { backupInterval, restoreTime } from "./calibrate-restore.js";
-import { type ComparedStage, clusterToleranceUs } from "./compare.js";
-import { mayHaveWaited } from "./dependencies.js";
-import type { Incident } from "./evidence/incident.js";
-import type { Evidence } from "./evidence/read.js";
-import { type Expectation, spreadOf } from "./expected.js";
-import { exactUs, type Moment, type PodHistory, type PodLoss } from "./pod-histories.js";
-import { isRestoreDrill } from "./restore-stages.js";
+import { sumOf } from "../base/units/lists.ts";
+import { valueAt } from "../base/units/plain-data.ts";
+import { MINUTE, type Micros, SECOND } from "../base/units/time.ts";
+import { nameText } from "../base/words.ts";
+import { storeOf, storeRulesOf } from "../cluster/applications/rules/places.ts";
+import { assumedStepUs } from "../cluster/applications/rules/procedures.ts";
+import { hasOnlyShortShifts, includesTtl, isShiftStep } from "../cluster/entry-points/dns-shifts.ts";
+import type { DnsEntryPointModel } from "../cluster/entry-points/rules/model.ts";
+import { clustersOf } from "../cluster/model/clusters.ts";
+import type { Model } from "../cluster/model/model.ts";
+import { gracePeriodsOf } from "../cluster/results/grace-periods.ts";
+import { mean } from "../engine/variates.ts";
+import { isFormerlyPrintedTime } from "../migration/drill-sheet.ts";
+import type { Exercise } from "../outages/exercises.ts";
+import { fullReference } from "../scenario/scalars.ts";
+import type { ScenarioSpec } from "../scenario/schema/scenario.ts";
+import { replicationLag } from "./calibrate-lag.ts";
+import { backupInterval, restoreTime } from "./calibrate-restore.ts";
+import { type ComparedStage, clusterToleranceUs } from "./compare.ts";
+import { mayHaveWaited } from "./dependencies.ts";
+import type { Incident } from "./evidence/incident.ts";
+import type { Evidence } from "./evidence/read.ts";
+import { type Expectation, spreadOf } from "./expected.ts";
+import { exactUs, type Moment, type PodHistory, type PodLoss } from "./pod-histories.ts";
+import { isRestoreDrill } from "./restore-stages.ts";
 
 export interface Calibration {
   /** The field below `spec`. An object selects the item of a list that has its key and value. */

@@ -1,11 +1,11 @@
 /** Writes calibrated.yaml, which has only its differences from the scenario. */
-import { sumOf } from "../base/units/lists.js";
-import { mappingAt, valueAt, withValue } from "../base/units/plain-data.js";
-import { formatDuration, MINUTE, type Micros } from "../base/units/time.js";
-import { formatPath } from "../kube/read/field.js";
-import { scenarioText } from "../scenario/init/text.js";
-import type { Scenario } from "../scenario/schema/scenario.js";
-import type { Calibration } from "./calibrate.js";
+import { sumOf } from "../base/units/lists.ts";
+import { mappingAt, valueAt, withValue } from "../base/units/plain-data.ts";
+import { formatDuration, MINUTE, type Micros } from "../base/units/time.ts";
+import { formatPath } from "../kube/read/field.ts";
+import { scenarioText } from "../scenario/init/text.ts";
+import type { Scenario } from "../scenario/schema/scenario.ts";
+import type { Calibration } from "./calibrate.ts";
 
 export const CALIBRATED_FILE = "calibrated.yaml";
 /** Leaves room for the suffix in a name of 63 characters. */

@@ -2,8 +2,8 @@
  * Compares observed stages with simulated ones. Each stage is compared by its own length, so that one delay does not
  * make everything after it differ too. If the stage before it was not observed, the two are compared together.
  */
-import { type Micros, SECOND } from "../base/units/time.js";
-import { type Estimate, type Expectation, estimateOf } from "./expected.js";
+import { type Micros, SECOND } from "../base/units/time.ts";
+import { type Estimate, type Expectation, estimateOf } from "./expected.ts";
 import {
   BEGIN,
   COARSE_US,
@@ -13,7 +13,7 @@ import {
   isPodStage,
   type Observation,
   type Stage,
-} from "./stages.js";
+} from "./stages.ts";
 
 export type StageResult =
   | "agrees"

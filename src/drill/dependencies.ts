@@ -1,10 +1,10 @@
 /** A pod can stay unready while a Service that it calls is down. That wait is no input of its own workload. */
-import type { Micros } from "../base/units/time.js";
-import type { Model } from "../cluster/model/model.js";
-import { workloadsBehind } from "../cluster/model/request-rates.js";
-import type { ComparedStage } from "./compare.js";
-import { type Expectation, estimateOf } from "./expected.js";
-import { POD_STAGES, stageId } from "./stages.js";
+import type { Micros } from "../base/units/time.ts";
+import type { Model } from "../cluster/model/model.ts";
+import { workloadsBehind } from "../cluster/model/request-rates.ts";
+import type { ComparedStage } from "./compare.ts";
+import { type Expectation, estimateOf } from "./expected.ts";
+import { POD_STAGES, stageId } from "./stages.ts";
 
 interface Sources {
   readonly model: Model;

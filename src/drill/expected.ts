@@ -1,17 +1,17 @@
 /** Reduces simulated runs to the stages of a drill. */
 
-import { CAUSES, type ConditionRow } from "../base/metrics/conditions.js";
-import { isWithoutQuorum } from "../base/metrics/outage-ends.js";
-import type { EventRow, Replication } from "../base/metrics/replication.js";
-import type { RunbookRun } from "../base/metrics/runbooks.js";
-import { type Micros, SECOND } from "../base/units/time.js";
-import { budgetText, listText } from "../base/words.js";
-import type { Model } from "../cluster/model/model.js";
-import { objectiveContext } from "../experiments/runner/objective-context.js";
-import type { Exercise } from "../outages/exercises.js";
-import type { TrialFacts } from "../outages/trial-facts.js";
-import { failoverStages } from "./failovers.js";
-import { harmStages } from "./harm-stages.js";
+import { CAUSES, type ConditionRow } from "../base/metrics/conditions.ts";
+import { isWithoutQuorum } from "../base/metrics/outage-ends.ts";
+import type { EventRow, Replication } from "../base/metrics/replication.ts";
+import type { RunbookRun } from "../base/metrics/runbooks.ts";
+import { type Micros, SECOND } from "../base/units/time.ts";
+import { budgetText, listText } from "../base/words.ts";
+import type { Model } from "../cluster/model/model.ts";
+import { objectiveContext } from "../experiments/runner/objective-context.ts";
+import type { Exercise } from "../outages/exercises.ts";
+import type { TrialFacts } from "../outages/trial-facts.ts";
+import { failoverStages } from "./failovers.ts";
+import { harmStages } from "./harm-stages.ts";
 import {
   type AffectedNode,
   clusterStages,
@@ -21,9 +21,9 @@ import {
   type PodTransition,
   podHistories,
   podLosses,
-} from "./pod-histories.js";
-import { harmsOfDamage, isRestoreDrill, withRestoreStages } from "./restore-stages.js";
-import { BEGIN, earlierIds, faultText, isHarm, isPodStage, type Stage, stageId } from "./stages.js";
+} from "./pod-histories.ts";
+import { harmsOfDamage, isRestoreDrill, withRestoreStages } from "./restore-stages.ts";
+import { BEGIN, earlierIds, faultText, isHarm, isPodStage, type Stage, stageId } from "./stages.ts";
 
 export interface Expectation {
   /** The stages of all runs by their ids, each as the slowest run that has it describes it. */

@@ -1,15 +1,15 @@
 /** The stages in which a store or the users' traffic fails over without people. */
 
-import type { Replication } from "../base/metrics/replication.js";
-import { isStep } from "../base/step-kinds.js";
-import type { Micros } from "../base/units/time.js";
-import { nameText } from "../base/words.js";
-import { storeRulesOf } from "../cluster/applications/rules/places.js";
-import type { Model } from "../cluster/model/model.js";
-import { usesEntryFailover } from "../cluster/model/network.js";
-import type { Exercise } from "../outages/exercises.js";
-import type { AffectedNode } from "./pod-histories.js";
-import { BEGIN, type Stage, type StageKind, stageId } from "./stages.js";
+import type { Replication } from "../base/metrics/replication.ts";
+import { isStep } from "../base/step-kinds.ts";
+import type { Micros } from "../base/units/time.ts";
+import { nameText } from "../base/words.ts";
+import { storeRulesOf } from "../cluster/applications/rules/places.ts";
+import type { Model } from "../cluster/model/model.ts";
+import { usesEntryFailover } from "../cluster/model/network.ts";
+import type { Exercise } from "../outages/exercises.ts";
+import type { AffectedNode } from "./pod-histories.ts";
+import { BEGIN, type Stage, type StageKind, stageId } from "./stages.ts";
 
 export function failoverStages(
   run: Replication,

@@ -1,17 +1,17 @@
 /** Takes the outages and the lost data of a run from the results that `seatrial run` reports. */
 
-import { isQuorumOutage } from "../base/metrics/conditions.js";
-import { quorumEnd, recoveryIn } from "../base/metrics/outage-ends.js";
-import { USER_STAGES, type UserSpan } from "../base/metrics/recovery-breakdown.js";
-import type { Replication } from "../base/metrics/replication.js";
-import { isPlacedStore } from "../base/metrics/subject.js";
-import { durationText } from "../base/units/duration-text.js";
-import { SECOND } from "../base/units/time.js";
-import { nameText } from "../base/words.js";
-import type { Exercise } from "../outages/exercises.js";
-import { recoveryTimeOf, rowsOf, wasDownBefore } from "../outages/recovery-time.js";
-import type { TrialFacts } from "../outages/trial-facts.js";
-import { BEGIN, type Stage, stageId } from "./stages.js";
+import { isQuorumOutage } from "../base/metrics/conditions.ts";
+import { quorumEnd, recoveryIn } from "../base/metrics/outage-ends.ts";
+import { USER_STAGES, type UserSpan } from "../base/metrics/recovery-breakdown.ts";
+import type { Replication } from "../base/metrics/replication.ts";
+import { isPlacedStore } from "../base/metrics/subject.ts";
+import { durationText } from "../base/units/duration-text.ts";
+import { SECOND } from "../base/units/time.ts";
+import { nameText } from "../base/words.ts";
+import type { Exercise } from "../outages/exercises.ts";
+import { recoveryTimeOf, rowsOf, wasDownBefore } from "../outages/recovery-time.ts";
+import type { TrialFacts } from "../outages/trial-facts.ts";
+import { BEGIN, type Stage, stageId } from "./stages.ts";
 
 export function harmStages(
   run: Replication,

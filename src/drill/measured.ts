@@ -1,22 +1,22 @@
 /** Reads a filled-in drill.csv. Rows are found by their ids, so they may have been sorted, deleted or reworded. */
 
-import { fromTextCell } from "../base/csv-text.js";
-import { DAY, type Micros } from "../base/units/time.js";
-import { type CsvRow, HEAD_LENGTH, missingColumns, readCsv } from "../kube/read/csv.js";
-import type { FileSource } from "../kube/read/files.js";
-import type { Problems } from "../kube/read/problems.js";
-import { type EncodingOption, readTableContent, type TableKind, tableText } from "../kube/read/table-file.js";
-import { splitHeader } from "../kube/read/time-formats.js";
-import { type Expectation, estimateOf } from "./expected.js";
-import { type ClockTime, elapsedUs, parseSheetTime, type SheetTime, TIME_EXPECTED } from "./sheet-times.js";
-import { BEGIN, COARSE_US, earlierIds, isAmount, type Observation, type Stage } from "./stages.js";
+import { fromTextCell } from "../base/csv-text.ts";
+import { DAY, type Micros } from "../base/units/time.ts";
+import { type CsvRow, HEAD_LENGTH, missingColumns, readCsv } from "../kube/read/csv.ts";
+import type { FileSource } from "../kube/read/files.ts";
+import type { Problems } from "../kube/read/problems.ts";
+import { type EncodingOption, readTableContent, type TableKind, tableText } from "../kube/read/table-file.ts";
+import { splitHeader } from "../kube/read/time-formats.ts";
+import { type Expectation, estimateOf } from "./expected.ts";
+import { type ClockTime, elapsedUs, parseSheetTime, type SheetTime, TIME_EXPECTED } from "./sheet-times.ts";
+import { BEGIN, COARSE_US, earlierIds, isAmount, type Observation, type Stage } from "./stages.ts";
 import {
   type Cell,
   fitsAsDuration,
   HALF_OF_DAY_EXPECTED,
   twoReadings,
   withoutHalfOfDay,
-} from "./two-readings.js";
+} from "./two-readings.ts";
 
 type Runs = Pick<Expectation, "stages" | "runs" | "lengthUs">;
 

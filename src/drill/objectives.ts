@@ -3,22 +3,22 @@
  * not measured meets none.
  */
 
-import type { Judgement, ObjectiveMeasurement } from "../assessment/judgement/judge.js";
-import { judgeOutcomes } from "../assessment/judgement/outcomes.js";
-import type { Reason } from "../assessment/judgement/reasons.js";
-import type { Requirements } from "../assessment/judgement/requirements.js";
-import { measurement } from "../base/metrics/metric-table.js";
-import { boundsAny } from "../base/objective-subjects.js";
-import { type Micros, SECOND } from "../base/units/time.js";
-import { storeRulesOf } from "../cluster/applications/rules/places.js";
-import type { Model } from "../cluster/model/model.js";
-import { NO_CONTEXT } from "../experiments/runner/objective-context.js";
-import { evaluateObjectives } from "../experiments/runner/objectives.js";
-import { summarise } from "../experiments/statistics/summary.js";
-import type { Objective } from "../scenario/objectives.js";
-import type { Incident } from "./evidence/incident.js";
-import { type Expectation, latestBeginUs } from "./expected.js";
-import { exactUs, isNew } from "./pod-histories.js";
+import type { Judgement, ObjectiveMeasurement } from "../assessment/judgement/judge.ts";
+import { judgeOutcomes } from "../assessment/judgement/outcomes.ts";
+import type { Reason } from "../assessment/judgement/reasons.ts";
+import type { Requirements } from "../assessment/judgement/requirements.ts";
+import { measurement } from "../base/metrics/metric-table.ts";
+import { boundsAny } from "../base/objective-subjects.ts";
+import { type Micros, SECOND } from "../base/units/time.ts";
+import { storeRulesOf } from "../cluster/applications/rules/places.ts";
+import type { Model } from "../cluster/model/model.ts";
+import { NO_CONTEXT } from "../experiments/runner/objective-context.ts";
+import { evaluateObjectives } from "../experiments/runner/objectives.ts";
+import { summarise } from "../experiments/statistics/summary.ts";
+import type { Objective } from "../scenario/objectives.ts";
+import type { Incident } from "./evidence/incident.ts";
+import { type Expectation, latestBeginUs } from "./expected.ts";
+import { exactUs, isNew } from "./pod-histories.ts";
 import {
   COARSE_US,
   counterpartId,
@@ -27,8 +27,8 @@ import {
   type Observation,
   type Stage,
   type StageKind,
-} from "./stages.js";
-import { isCutShort, type Undo } from "./undo.js";
+} from "./stages.ts";
+import { isCutShort, type Undo } from "./undo.ts";
 
 /** The recovery time or the data loss of one subject. */
 export interface Total {

@@ -1,7 +1,7 @@
 /** Finds what happened to each lost pod and its replacement. Simulated and real clusters go through the same rules. */
-import { type Micros, SECOND } from "../base/units/time.js";
-import { nameText } from "../base/words.js";
-import { BEGIN, type Observation, type PodStageKind, stageId } from "./stages.js";
+import { type Micros, SECOND } from "../base/units/time.ts";
+import { nameText } from "../base/words.ts";
+import { BEGIN, type Observation, type PodStageKind, stageId } from "./stages.ts";
 
 /** Kubernetes truncates most timestamps to whole seconds. */
 export const TIMESTAMP_US = SECOND;

@@ -1,21 +1,21 @@
 /** Simulates a scenario under one failure or drain. */
 
-import { isMissed, type ObjectiveMeasurement } from "../assessment/judgement/judge.js";
-import { scenarioResultsOf } from "../assessment/scenario-results.js";
-import { selects } from "../base/failures/failure-selectors.js";
-import { BadInput } from "../experiments/input/bad-input.js";
-import type { ValidatedScenario } from "../experiments/input/open-scenario.js";
-import { type ExperimentOptions, runExperiment } from "../experiments/runner/experiment.js";
-import { objectiveContext } from "../experiments/runner/objective-context.js";
-import { evaluateObjectives } from "../experiments/runner/objectives.js";
-import type { PoolOptions } from "../experiments/runner/pool.js";
-import { classified, type Exercise, modelFor } from "../outages/exercises.js";
-import { type Expectation, expectationOf, expectedEndUs } from "./expected.js";
-import { measuredVerdicts } from "./objectives.js";
-import { isRestoreDrill } from "./restore-stages.js";
-import { counterpartId, isAmount, type Stage } from "./stages.js";
-import type { Prediction } from "./types.js";
-import { withPlannedUndo } from "./undo.js";
+import { isMissed, type ObjectiveMeasurement } from "../assessment/judgement/judge.ts";
+import { scenarioResultsOf } from "../assessment/scenario-results.ts";
+import { selects } from "../base/failures/failure-selectors.ts";
+import { BadInput } from "../experiments/input/bad-input.ts";
+import type { ValidatedScenario } from "../experiments/input/open-scenario.ts";
+import { type ExperimentOptions, runExperiment } from "../experiments/runner/experiment.ts";
+import { objectiveContext } from "../experiments/runner/objective-context.ts";
+import { evaluateObjectives } from "../experiments/runner/objectives.ts";
+import type { PoolOptions } from "../experiments/runner/pool.ts";
+import { classified, type Exercise, modelFor } from "../outages/exercises.ts";
+import { type Expectation, expectationOf, expectedEndUs } from "./expected.ts";
+import { measuredVerdicts } from "./objectives.ts";
+import { isRestoreDrill } from "./restore-stages.ts";
+import { counterpartId, isAmount, type Stage } from "./stages.ts";
+import type { Prediction } from "./types.ts";
+import { withPlannedUndo } from "./undo.ts";
 
 export interface PredictOptions extends PoolOptions {
   readonly replications: number;

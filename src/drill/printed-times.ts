@@ -2,12 +2,12 @@
  * Rounds the expected times for a sheet. People measure whole seconds, but a sheet that is filled in with these times must
  * still add up to the outages of the runs, and fall on the same side of each objective.
  */
-import { present } from "../base/assert.js";
-import { MILLISECOND, type Micros, SECOND } from "../base/units/time.js";
-import type { Objective } from "../scenario/objectives.js";
-import { type Expectation, estimateOf, expectedEndUs } from "./expected.js";
-import { objectivesOf } from "./objectives.js";
-import { BEGIN, earlierIds, isAmount, isHarm, type Stage } from "./stages.js";
+import { present } from "../base/assert.ts";
+import { MILLISECOND, type Micros, SECOND } from "../base/units/time.ts";
+import type { Objective } from "../scenario/objectives.ts";
+import { type Expectation, estimateOf, expectedEndUs } from "./expected.ts";
+import { objectivesOf } from "./objectives.ts";
+import { BEGIN, earlierIds, isAmount, isHarm, type Stage } from "./stages.ts";
 
 /** The times are infinite if the stage has no end. */
 export interface PrintedTimes {

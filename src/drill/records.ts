@@ -1,16 +1,16 @@
 /** Opens the records of a drill or an incident, and reports the errors of all its files at once. */
 
-import { MINUTE, type Micros } from "../base/units/time.js";
-import type { Model } from "../cluster/model/model.js";
-import { stopOrWarn, type Warn } from "../experiments/input/bad-input.js";
-import type { FileSource } from "../kube/read/files.js";
-import { Problems } from "../kube/read/problems.js";
-import { allExercises, knownFailure } from "../outages/exercises.js";
-import { lastTimeUs } from "./evidence/incident.js";
-import { checkSameCluster, type KnownCluster, knownCluster } from "./evidence/known-cluster.js";
-import { type Evidence, instantText, readEvents, readLaterSnapshot } from "./evidence/read.js";
-import { type FilledSheet, readSheet } from "./measured.js";
-import { type ClockTime, elapsedUs, instantOf, parseSheetTime } from "./sheet-times.js";
+import { MINUTE, type Micros } from "../base/units/time.ts";
+import type { Model } from "../cluster/model/model.ts";
+import { stopOrWarn, type Warn } from "../experiments/input/bad-input.ts";
+import type { FileSource } from "../kube/read/files.ts";
+import { Problems } from "../kube/read/problems.ts";
+import { allExercises, knownFailure } from "../outages/exercises.ts";
+import { lastTimeUs } from "./evidence/incident.ts";
+import { checkSameCluster, type KnownCluster, knownCluster } from "./evidence/known-cluster.ts";
+import { type Evidence, instantText, readEvents, readLaterSnapshot } from "./evidence/read.ts";
+import { type FilledSheet, readSheet } from "./measured.ts";
+import { type ClockTime, elapsedUs, instantOf, parseSheetTime } from "./sheet-times.ts";
 
 /** The names are those of the flags. */
 export interface RecordOptions {

@@ -5,12 +5,12 @@
  * A run has one step `restoreData`, but a backup with an archived log has two inputs. For example, a step of 3h 40m
  * becomes a stage of 3h for the backup and one of 40m for the log, so that each input has a measurement of its own.
  */
-import type { Replication } from "../base/metrics/replication.js";
-import { nameText } from "../base/words.js";
-import { storeOf, storeRulesOf } from "../cluster/applications/rules/places.js";
-import type { Model } from "../cluster/model/model.js";
-import type { Exercise } from "../outages/exercises.js";
-import { type Stage, stageId } from "./stages.js";
+import type { Replication } from "../base/metrics/replication.ts";
+import { nameText } from "../base/words.ts";
+import { storeOf, storeRulesOf } from "../cluster/applications/rules/places.ts";
+import type { Model } from "../cluster/model/model.ts";
+import type { Exercise } from "../outages/exercises.ts";
+import { type Stage, stageId } from "./stages.ts";
 
 export function isRestoreDrill({ failure }: Exercise): boolean {
   return failure?.damage !== undefined;

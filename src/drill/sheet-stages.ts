@@ -1,8 +1,8 @@
 /** Chooses the stages for which a sheet has a row. People cannot time every pod, but a cluster's events can. */
-import { isPlacedStore } from "../base/metrics/subject.js";
-import type { Objective } from "../scenario/objectives.js";
-import { type Expectation, estimateOf, latestBeginUs } from "./expected.js";
-import { objectivesOf } from "./objectives.js";
+import { isPlacedStore } from "../base/metrics/subject.ts";
+import type { Objective } from "../scenario/objectives.ts";
+import { type Expectation, estimateOf, latestBeginUs } from "./expected.ts";
+import { objectivesOf } from "./objectives.ts";
 import {
   counterpartId,
   earlierIds,
@@ -10,7 +10,7 @@ import {
   isClusterStage,
   isFailoverStage,
   type Stage,
-} from "./stages.js";
+} from "./stages.ts";
 
 const SECTIONS = ["Recovery", "The way back", "Harm", "Failover", "Kubernetes"] as const;
 export type Section = (typeof SECTIONS)[number];

@@ -1,7 +1,7 @@
 /** Parses the times that people type into a sheet, and that a spreadsheet has reformatted. */
-import { DAY, HOUR, MINUTE, type Micros, parseDuration, SECOND } from "../base/units/time.js";
-import { clockSeconds, type TimeFormat } from "../kube/read/time-formats.js";
-import { DATE_ORDERS, secondsOf } from "../kube/read/timestamps.js";
+import { DAY, HOUR, MINUTE, type Micros, parseDuration, SECOND } from "../base/units/time.ts";
+import { clockSeconds, type TimeFormat } from "../kube/read/time-formats.ts";
+import { DATE_ORDERS, secondsOf } from "../kube/read/timestamps.ts";
 
 export interface ClockTime {
   readonly kind: "clock";

@@ -2,9 +2,9 @@
  * A drill is a tree of stages. Each stage ends with something that a person or the cluster can observe, and counts from
  * the end of an earlier one. Simulated runs, sheets and a cluster's events are all reduced to this form.
  */
-import type { CopySource } from "../base/metrics/damage-facts.js";
-import { MINUTE, type Micros } from "../base/units/time.js";
-import type { Exercise } from "../outages/exercises.js";
+import type { CopySource } from "../base/metrics/damage-facts.ts";
+import { MINUTE, type Micros } from "../base/units/time.ts";
+import type { Exercise } from "../outages/exercises.ts";
 
 /** The root of the tree: the moment at which the failure or the drain begins. All times count from it. */
 export const BEGIN = "begin";

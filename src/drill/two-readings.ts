@@ -2,12 +2,12 @@
  * Finds the cells of a sheet that can mean two things. Each has already been read in one way. The expected times can
  * refuse that reading, but never choose another, because the model must not confirm itself.
  */
-import { sumOf } from "../base/units/lists.js";
-import { HOUR, MINUTE, type Micros } from "../base/units/time.js";
-import type { CsvRow } from "../kube/read/csv.js";
-import { type Expectation, estimateOf } from "./expected.js";
-import { type ClockTime, elapsedUs, type SheetTime } from "./sheet-times.js";
-import { isAmount, isHarm, type Stage } from "./stages.js";
+import { sumOf } from "../base/units/lists.ts";
+import { HOUR, MINUTE, type Micros } from "../base/units/time.ts";
+import type { CsvRow } from "../kube/read/csv.ts";
+import { type Expectation, estimateOf } from "./expected.ts";
+import { type ClockTime, elapsedUs, type SheetTime } from "./sheet-times.ts";
+import { isAmount, isHarm, type Stage } from "./stages.ts";
 
 type Runs = Pick<Expectation, "runs" | "lengthUs">;
 

@@ -1,14 +1,14 @@
-import type { Judgement, ObjectiveMeasurement } from "../assessment/judgement/judge.js";
-import type { ScenarioResults } from "../assessment/scenario-results.js";
-import type { Micros } from "../base/units/time.js";
-import type { Model } from "../cluster/model/model.js";
-import type { Exercise } from "../outages/exercises.js";
-import type { Objective } from "../scenario/objectives.js";
-import type { Calibration } from "./calibrate.js";
-import type { ComparedStage } from "./compare.js";
-import type { Expectation } from "./expected.js";
-import type { Total } from "./objectives.js";
-import type { Undo } from "./undo.js";
+import type { Judgement, ObjectiveMeasurement } from "../assessment/judgement/judge.ts";
+import type { ScenarioResults } from "../assessment/scenario-results.ts";
+import type { Micros } from "../base/units/time.ts";
+import type { Model } from "../cluster/model/model.ts";
+import type { Exercise } from "../outages/exercises.ts";
+import type { Objective } from "../scenario/objectives.ts";
+import type { Calibration } from "./calibrate.ts";
+import type { ComparedStage } from "./compare.ts";
+import type { Expectation } from "./expected.ts";
+import type { Total } from "./objectives.ts";
+import type { Undo } from "./undo.ts";
 
 /** What the model says about one failure or drain. */
 export interface Prediction {

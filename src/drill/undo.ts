@@ -2,13 +2,13 @@
  * The end of a drill. The runs can leave a failure in place for ever, but people have to undo it, and they may abort
  * before the model's recovery. What follows such an undo is its result, and says nothing about the model.
  */
-import { present } from "../base/assert.js";
-import { MINUTE, type Micros } from "../base/units/time.js";
-import type { Exercise } from "../outages/exercises.js";
-import { type ComparedStage, toleranceUs } from "./compare.js";
-import { type Expectation, estimateOf, latestBeginUs } from "./expected.js";
-import { isRestoreDrill } from "./restore-stages.js";
-import { BEGIN, earlierIds, faultText, isAmount, type Observation, type Stage, stageId } from "./stages.js";
+import { present } from "../base/assert.ts";
+import { MINUTE, type Micros } from "../base/units/time.ts";
+import type { Exercise } from "../outages/exercises.ts";
+import { type ComparedStage, toleranceUs } from "./compare.ts";
+import { type Expectation, estimateOf, latestBeginUs } from "./expected.ts";
+import { isRestoreDrill } from "./restore-stages.ts";
+import { BEGIN, earlierIds, faultText, isAmount, type Observation, type Stage, stageId } from "./stages.ts";
 
 export interface Undo {
   readonly atUs: Micros;

@@ -1,7 +1,7 @@
 /** A numbered sequence of random delays, computed in batches. */
-import type { Micros } from "../base/units/time.js";
-import { DelayTable } from "./delay-table.js";
-import type { Variate } from "./variates.js";
+import type { Micros } from "../base/units/time.ts";
+import { DelayTable } from "./delay-table.ts";
+import type { Variate } from "./variates.ts";
 
 /**
  * Delays per batch. The CPU overlaps independent computations, so a batch is faster than one delay at a time.

@@ -6,9 +6,9 @@
  * error. If the approximate value is far enough from a rounding boundary, it rounds to the same integer as
  * the exact value. Otherwise the exact value is computed.
  */
-import type { Micros } from "../base/units/time.js";
-import { normalQuantile } from "./special-functions.js";
-import { quantile, sampleDelayUs, type Variate } from "./variates.js";
+import type { Micros } from "../base/units/time.ts";
+import { normalQuantile } from "./special-functions.ts";
+import { quantile, sampleDelayUs, type Variate } from "./variates.ts";
 
 /**
  * The high 8 bits of a 32-bit random number select an interval of the table. The low 24 bits give the

@@ -5,9 +5,9 @@
  * line. Only the keys move; kind, subject and detail stay in their slot. See bench/engine.ts for
  * measurements.
  */
-import { assert } from "../base/assert.js";
-import { withLength } from "../base/units/columns.js";
-import type { Micros } from "../base/units/time.js";
+import { assert } from "../base/assert.ts";
+import { withLength } from "../base/units/columns.ts";
+import type { Micros } from "../base/units/time.ts";
 
 const INITIAL_CAPACITY = 1024;
 

@@ -10,10 +10,10 @@
  * have to pass through every level on both push and pop, so the earliest few events are kept in a small
  * sorted buffer in front of the heap. See bench/engine.ts for measurements.
  */
-import type { Micros } from "../base/units/time.js";
-import { EventHeap, type IgnoredEvents, type PoppedEvent } from "./event-heap.js";
+import type { Micros } from "../base/units/time.ts";
+import { EventHeap, type IgnoredEvents, type PoppedEvent } from "./event-heap.ts";
 
-export type { PoppedEvent } from "./event-heap.js";
+export type { PoppedEvent } from "./event-heap.ts";
 
 const BUFFER_EVENTS_MAX = 16;
 

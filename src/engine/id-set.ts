@@ -1,4 +1,4 @@
-import { clearBit, hasBit, setBit } from "../base/units/bits.js";
+import { clearBit, hasBit, setBit } from "../base/units/bits.ts";
 
 /**
  * A bit set of dense ids from 0. With a million ids, a lookup takes a third of the time that it takes in a

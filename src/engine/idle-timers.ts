@@ -10,7 +10,7 @@
  * Idle timers may therefore share state and random numbers, and each returns to the event list in the position that
  * it would have had without fast-forward.
  */
-import type { Micros } from "../base/units/time.js";
+import type { Micros } from "../base/units/time.ts";
 
 export interface IdleTimer {
   /**

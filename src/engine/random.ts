@@ -8,7 +8,7 @@
  * uses, such as `door` for an entry point. The run's digest keeps them too.
  */
 import seedrandom from "seedrandom";
-import { avalanche } from "./digest.js";
+import { avalanche } from "./digest.ts";
 
 /** A named, independent sequence of random numbers. */
 export interface RandomStream {

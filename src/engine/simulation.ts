@@ -2,10 +2,10 @@
  * The simulation clock and event loop. An event is four numbers (time, kind, subject, detail), and each kind
  * has one handler.
  */
-import { AssertionError, assert, present } from "../base/assert.js";
-import { formatDuration, type Micros } from "../base/units/time.js";
-import { EventList, type PoppedEvent } from "./event-list.js";
-import { type IdleHandler, type IdleHandlers, IdleTimerQueue } from "./idle-timers.js";
+import { AssertionError, assert, present } from "../base/assert.ts";
+import { formatDuration, type Micros } from "../base/units/time.ts";
+import { EventList, type PoppedEvent } from "./event-list.ts";
+import { type IdleHandler, type IdleHandlers, IdleTimerQueue } from "./idle-timers.ts";
 
 export type Handler = (subject: number, detail: number) => void;
 

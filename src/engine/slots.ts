@@ -2,7 +2,7 @@
  * Storage for event payloads that are not numbers, such as Raft messages and API requests. The event carries
  * a numeric handle, and a payload can be taken out only once.
  */
-import { assert } from "../base/assert.js";
+import { assert } from "../base/assert.ts";
 
 /**
  * Stores values in reusable slots. A handle includes the slot's generation, so using it after `take` fails an

@@ -3,7 +3,7 @@
  * `expm1` and `sqrt`, for which V8 ships its own fdlibm port, so results are bit-identical on every Node
  * version and machine.
  */
-import { assert } from "../base/assert.js";
+import { assert } from "../base/assert.ts";
 
 const EPSILON = 1e-16;
 const SMALLEST = 1e-300;

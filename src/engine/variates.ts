@@ -6,12 +6,12 @@
  * The formulas are from A. M. Law, Simulation Modeling and Analysis (5th ed.), chapters 6 and 8. Those of the
  * bounded Pareto distribution are from Harchol-Balter, Crovella and Murta (1998).
  */
-import { assert, unreachable } from "../base/assert.js";
-import type { Variate } from "../base/units/variate.js";
-import { uniformOf } from "./random.js";
-import { inverseLowerGamma, logGamma, normalQuantile } from "./special-functions.js";
+import { assert, unreachable } from "../base/assert.ts";
+import type { Variate } from "../base/units/variate.ts";
+import { uniformOf } from "./random.ts";
+import { inverseLowerGamma, logGamma, normalQuantile } from "./special-functions.ts";
 
-export type { Variate } from "../base/units/variate.js";
+export type { Variate } from "../base/units/variate.ts";
 
 /** The largest gamma shape for which the accuracy of the quantiles is known. */
 const GAMMA_SHAPE_MAX = 10_000;

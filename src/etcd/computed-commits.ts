@@ -13,14 +13,14 @@
  * Only hosted entries are computed (member/hosted-entries.ts). They change nothing in etcd's own store, and take no time
  * to apply. All times are on the group's clock, which may lag behind `nowUs` while the group is idle.
  */
-import { present } from "../base/assert.js";
-import type { Micros } from "../base/units/time.js";
-import type { Entry } from "../raft/state.js";
-import type { EtcdGroup } from "./group.js";
-import type { Server } from "./member/server.js";
-import { type MemberNumber, raftId } from "./model.js";
-import type { Paths, SteadyQuorum } from "./steady-quorum.js";
-import type { TcpPath } from "./tcp/path.js";
+import { present } from "../base/assert.ts";
+import type { Micros } from "../base/units/time.ts";
+import type { Entry } from "../raft/state.ts";
+import type { EtcdGroup } from "./group.ts";
+import type { Server } from "./member/server.ts";
+import { type MemberNumber, raftId } from "./model.ts";
+import type { Paths, SteadyQuorum } from "./steady-quorum.ts";
+import type { TcpPath } from "./tcp/path.ts";
 
 const NEVER: Micros = Number.POSITIVE_INFINITY;
 

@@ -4,8 +4,8 @@
  * ones. The other values were derived from recordings of the same cluster. Both `validate:etcd` and etcd
  * studies use these values.
  */
-import { MILLISECOND } from "../base/units/time.js";
-import type { EtcdCosts } from "./model.js";
+import { MILLISECOND } from "../base/units/time.ts";
+import type { EtcdCosts } from "./model.ts";
 
 export const MEASURED_COSTS: EtcdCosts = {
   /**

@@ -2,7 +2,7 @@
  * The event kinds of the etcd model and the clock interface that it needs. The hosting simulation registers
  * the handlers.
  */
-import type { Handlers, Simulation } from "../engine/simulation.js";
+import type { Handlers, Simulation } from "../engine/simulation.ts";
 
 export const ETCD_EVENTS = [
   /**

@@ -6,7 +6,7 @@
  * answers that it was removed (errMemberRemoved in etcd's rafthttp). It does not record that, and its kubelet restarts
  * it, so it is down only while it reaches such a peer. A restored cluster has another id, and is ignored.
  */
-import { majority } from "../raft/quorum.js";
+import { majority } from "../raft/quorum.ts";
 
 interface MemberHosts {
   locationOf(member: number): number;

@@ -1,10 +1,10 @@
 /** The interfaces for controlling and observing an etcd group from outside. */
 
-import type { Message } from "../raft/messages.js";
-import type { Role } from "../raft/state.js";
-import type { MemberNumber } from "./model.js";
-import type { LoggedRequest, WatchEvent } from "./requests.js";
-import type { Store, StoreSnapshot } from "./store/store.js";
+import type { Message } from "../raft/messages.ts";
+import type { Role } from "../raft/state.ts";
+import type { MemberNumber } from "./model.ts";
+import type { LoggedRequest, WatchEvent } from "./requests.ts";
+import type { Store, StoreSnapshot } from "./store/store.ts";
 
 /** Special ways to start a process. By default it starts from the contents of its disk. */
 export interface StartOptions {

@@ -2,23 +2,23 @@
  * A group of etcd members on a network. It provides the operations on the members and dispatches their
  * events.
  */
-import { present } from "../base/assert.js";
-import type { Variate } from "../base/units/variate.js";
-import type { RandomStreams } from "../engine/random.js";
-import { SlotTable } from "../engine/slots.js";
-import type { Snapshot } from "../raft/state.js";
-import { CLIENT_PURPOSE } from "./clients/client.js";
-import type { EtcdClock, EtcdHandlers } from "./events.js";
-import type { Backup, EtcdGroupControl, EtcdObserver, StartOptions } from "./group-types.js";
-import { Member } from "./member/member.js";
-import type { GroupContext, Proposal } from "./member/process-types.js";
-import { type FastForwardNetwork, MemberTicks } from "./member-ticks.js";
-import { type EtcdModel, type HostId, type MemberNumber, TOGETHER_SPREAD_US } from "./model.js";
-import { HttpPeers } from "./peers/peers.js";
-import { PeerTimers } from "./peers/timers.js";
-import type { PeerUpcalls } from "./peers/types.js";
-import type { StoreSnapshot } from "./store/store.js";
-import type { Socket, SocketOwner } from "./tcp/types.js";
+import { present } from "../base/assert.ts";
+import type { Variate } from "../base/units/variate.ts";
+import type { RandomStreams } from "../engine/random.ts";
+import { SlotTable } from "../engine/slots.ts";
+import type { Snapshot } from "../raft/state.ts";
+import { CLIENT_PURPOSE } from "./clients/client.ts";
+import type { EtcdClock, EtcdHandlers } from "./events.ts";
+import type { Backup, EtcdGroupControl, EtcdObserver, StartOptions } from "./group-types.ts";
+import { Member } from "./member/member.ts";
+import type { GroupContext, Proposal } from "./member/process-types.ts";
+import { type FastForwardNetwork, MemberTicks } from "./member-ticks.ts";
+import { type EtcdModel, type HostId, type MemberNumber, TOGETHER_SPREAD_US } from "./model.ts";
+import { HttpPeers } from "./peers/peers.ts";
+import { PeerTimers } from "./peers/timers.ts";
+import type { PeerUpcalls } from "./peers/types.ts";
+import type { StoreSnapshot } from "./store/store.ts";
+import type { Socket, SocketOwner } from "./tcp/types.ts";
 
 interface Timer {
   readonly incarnation: number;

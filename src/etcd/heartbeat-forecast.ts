@@ -6,9 +6,9 @@
  * one tick. The delay and loss of a heartbeat are functions of its id, so they can be computed in advance.
  * The results are cached. No round needs checking if no link can lose a packet or be that slow.
  */
-import type { Micros } from "../base/units/time.js";
-import type { EtcdModel, HostId } from "./model.js";
-import type { HeartbeatId } from "./tcp/types.js";
+import type { Micros } from "../base/units/time.ts";
+import type { EtcdModel, HostId } from "./model.ts";
+import type { HeartbeatId } from "./tcp/types.ts";
 
 /** What the forecast needs to know about the network. */
 export interface HeartbeatLinks {

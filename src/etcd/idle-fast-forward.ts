@@ -38,9 +38,9 @@
  * idle.
  */
 
-import type { Micros } from "../base/units/time.js";
-import type { RaftNode } from "../raft/node.js";
-import type { MemberId } from "../raft/state.js";
+import type { Micros } from "../base/units/time.ts";
+import type { RaftNode } from "../raft/node.ts";
+import type { MemberId } from "../raft/state.ts";
 
 /** The minimum number of heartbeat rounds to skip. Skipping fewer costs more than simulating them. */
 const ROUNDS_MIN = 2;

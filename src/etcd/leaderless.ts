@@ -1,7 +1,7 @@
 /** The rule that names the cause of a period in which etcd has no leader. */
-import type { ConditionRow } from "../base/metrics/conditions.js";
-import { SECOND } from "../base/units/time.js";
-import { majority } from "../raft/quorum.js";
+import type { ConditionRow } from "../base/metrics/conditions.ts";
+import { SECOND } from "../base/units/time.ts";
+import { majority } from "../raft/quorum.ts";
 
 /** A normal election is shorter than this, so only longer periods without a leader are reported. */
 export const LEADERLESS_MIN_US = 10 * SECOND;

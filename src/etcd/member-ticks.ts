@@ -2,15 +2,15 @@
  * Schedules the members' ticks, and implements idle fast-forward for a group on a TCP network. A connected
  * group is described in idle-fast-forward.ts, and a partitioned one in steady-partition.ts.
  */
-import { present } from "../base/assert.js";
-import type { Micros } from "../base/units/time.js";
-import type { MemberId, Role } from "../raft/state.js";
-import type { EtcdClock } from "./events.js";
-import { HeartbeatForecast, type HeartbeatLinks } from "./heartbeat-forecast.js";
-import { fastForwardIdle, type IdleFollower, type IdleGroup, roundsBefore } from "./idle-fast-forward.js";
-import type { Member } from "./member/member.js";
-import type { Server } from "./member/server.js";
-import { dialTimeoutUs, type EtcdModel, type HostId, type MemberNumber, raftId } from "./model.js";
+import { present } from "../base/assert.ts";
+import type { Micros } from "../base/units/time.ts";
+import type { MemberId, Role } from "../raft/state.ts";
+import type { EtcdClock } from "./events.ts";
+import { HeartbeatForecast, type HeartbeatLinks } from "./heartbeat-forecast.ts";
+import { fastForwardIdle, type IdleFollower, type IdleGroup, roundsBefore } from "./idle-fast-forward.ts";
+import type { Member } from "./member/member.ts";
+import type { Server } from "./member/server.ts";
+import { dialTimeoutUs, type EtcdModel, type HostId, type MemberNumber, raftId } from "./model.ts";
 import {
   isRefusedBy,
   type PartitionedLinks,
@@ -18,8 +18,8 @@ import {
   type SteadyPartition,
   skipCampaigns,
   steadyPartitionOf,
-} from "./steady-partition.js";
-import type { Network } from "./tcp/types.js";
+} from "./steady-partition.ts";
+import type { Network } from "./tcp/types.ts";
 
 /** What fast-forward needs from the network in addition to sockets. */
 export interface FastForwardNetwork extends Network, HeartbeatLinks, PartitionedLinks {

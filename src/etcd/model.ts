@@ -2,8 +2,8 @@
  * The settings of an etcd group, its network and its disks as plain data, and the constants of etcd 3.5. All
  * times are whole µs.
  */
-import { MILLISECOND, type Micros, SECOND } from "../base/units/time.js";
-import type { Variate } from "../base/units/variate.js";
+import { MILLISECOND, type Micros, SECOND } from "../base/units/time.ts";
+import type { Variate } from "../base/units/variate.ts";
 
 /** An index into {@link EtcdModel.hosts}. */
 export type HostId = number;

@@ -2,7 +2,7 @@
  * The requests and responses of etcd's v3 API, with etcd's names and without authentication. They are
  * immutable, and the requests that go through the log are stored in it as they are ({@link LoggedRequest}).
  */
-import type { MemberNumber } from "./model.js";
+import type { MemberNumber } from "./model.ts";
 
 /**
  * A key or the end of a range. Keys are ordered by UTF-16 code unit and ranges are half-open. The end "\0"

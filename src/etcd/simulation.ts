@@ -1,15 +1,15 @@
 /** A self-contained simulation of an etcd group with its network and clients, as used by etcd studies. */
-import { present } from "../base/assert.js";
-import type { Micros } from "../base/units/time.js";
-import { RandomStreams } from "../engine/random.js";
-import { Simulation } from "../engine/simulation.js";
-import { SlotTable } from "../engine/slots.js";
-import { ClientHost } from "./clients/client.js";
-import { ETCD_EVENTS, type EtcdEvent } from "./events.js";
-import { EtcdGroup } from "./group.js";
-import type { EtcdObserver } from "./group-types.js";
-import type { EtcdModel, HostId } from "./model.js";
-import { TcpNetwork } from "./tcp/tcp.js";
+import { present } from "../base/assert.ts";
+import type { Micros } from "../base/units/time.ts";
+import { RandomStreams } from "../engine/random.ts";
+import { Simulation } from "../engine/simulation.ts";
+import { SlotTable } from "../engine/slots.ts";
+import { ClientHost } from "./clients/client.ts";
+import { ETCD_EVENTS, type EtcdEvent } from "./events.ts";
+import { EtcdGroup } from "./group.ts";
+import type { EtcdObserver } from "./group-types.ts";
+import type { EtcdModel, HostId } from "./model.ts";
+import { TcpNetwork } from "./tcp/tcp.ts";
 
 export class EtcdSimulation {
   readonly simulation = new Simulation<EtcdEvent>(ETCD_EVENTS);

@@ -17,14 +17,14 @@
  * The result is not exact. Skipped packets use no random numbers, so later packets get other delays from the
  * same distribution. A stalled stream gets the bytes of the skipped messages, but not the messages themselves.
  */
-import { present } from "../base/assert.js";
-import { type Micros, SECOND } from "../base/units/time.js";
-import { membersOf } from "../raft/configuration.js";
-import type { RaftNode } from "../raft/node.js";
-import type { Member } from "./member/member.js";
-import { MESSAGE_BYTES } from "./member/message-bytes.js";
-import type { Server } from "./member/server.js";
-import { type HostId, raftId } from "./model.js";
+import { present } from "../base/assert.ts";
+import { type Micros, SECOND } from "../base/units/time.ts";
+import { membersOf } from "../raft/configuration.ts";
+import type { RaftNode } from "../raft/node.ts";
+import type { Member } from "./member/member.ts";
+import { MESSAGE_BYTES } from "./member/message-bytes.ts";
+import type { Server } from "./member/server.ts";
+import { type HostId, raftId } from "./model.ts";
 
 /**
  * A partition is simulated in full for this long after a link or a process has changed. By then every stream

@@ -1,10 +1,10 @@
 /** Decides whether a group is steady enough for its commits to be computed (computed-commits.ts). */
-import type { Micros } from "../base/units/time.js";
-import type { RaftNode } from "../raft/node.js";
-import type { Member } from "./member/member.js";
-import type { Server } from "./member/server.js";
-import type { HostId } from "./model.js";
-import type { TcpPath } from "./tcp/path.js";
+import type { Micros } from "../base/units/time.ts";
+import type { RaftNode } from "../raft/node.ts";
+import type { Member } from "./member/member.ts";
+import type { Server } from "./member/server.ts";
+import type { HostId } from "./model.ts";
+import type { TcpPath } from "./tcp/path.ts";
 
 /**
  * The highest packet loss of a healthy link. A computed commit loses no packet, whereas such a link would delay about

@@ -1,5 +1,5 @@
 /** What differs between the simulated releases of etcd. The source is server/etcdserver/server.go at their tags. */
-import { ETCD_MODEL_DEFAULTS, type EtcdModel } from "./model.js";
+import { ETCD_MODEL_DEFAULTS, type EtcdModel } from "./model.ts";
 
 export const ETCD_VERSION_DEFAULT = "3.5";
 

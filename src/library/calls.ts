@@ -4,24 +4,24 @@ import {
   type AssessedFiles as Assessed,
   type AssessFilesOptions,
   assessFiles,
-} from "../app/experiments/assess.js";
-import * as merge from "../app/experiments/merge.js";
-import type * as open from "../app/experiments/open.js";
-import * as planning from "../app/experiments/plan.js";
-import * as scenarioFiles from "../app/experiments/scenario-files.js";
-import { PLAN_REPORT } from "../assessment/released-reasons.js";
-import type { Replication } from "../base/metrics/replication.js";
-import { type Former, withCurrentNames, withFormerNames } from "../base/translation.js";
-import type * as multiPool from "../capacity/multi-pool-report.js";
-import type { PlanHooks, PlanOptions } from "../capacity/plan-options.js";
-import type * as singlePool from "../capacity/single-pool.js";
-import * as execution from "../experiments/execution/execute.js";
-import type { WritableRun } from "../experiments/results/run-table.js";
-import * as experiment from "../experiments/runner/experiment.js";
-import { SCENARIO_ANSWER } from "../report/summary/released-summary.js";
-import type { Headline } from "../report/summary/types.js";
-import * as compiler from "../scenario/compile/compile.js";
-import * as starter from "../scenario/init/starter.js";
+} from "../app/experiments/assess.ts";
+import * as merge from "../app/experiments/merge.ts";
+import type * as open from "../app/experiments/open.ts";
+import * as planning from "../app/experiments/plan.ts";
+import * as scenarioFiles from "../app/experiments/scenario-files.ts";
+import { PLAN_REPORT } from "../assessment/released-reasons.ts";
+import type { Replication } from "../base/metrics/replication.ts";
+import { type Former, withCurrentNames, withFormerNames } from "../base/translation.ts";
+import type * as multiPool from "../capacity/multi-pool-report.ts";
+import type { PlanHooks, PlanOptions } from "../capacity/plan-options.ts";
+import type * as singlePool from "../capacity/single-pool.ts";
+import * as execution from "../experiments/execution/execute.ts";
+import type { WritableRun } from "../experiments/results/run-table.ts";
+import * as experiment from "../experiments/runner/experiment.ts";
+import { SCENARIO_ANSWER } from "../report/summary/released-summary.ts";
+import type { Headline } from "../report/summary/types.ts";
+import * as compiler from "../scenario/compile/compile.ts";
+import * as starter from "../scenario/init/starter.ts";
 
 // The manual calls the scenario of a result `study`. An `answer` is the one of --json, and a plan's `report` that of plan.json.
 const COMPILED = { compiled: "study" } as const;

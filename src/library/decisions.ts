@@ -1,8 +1,8 @@
 /** The design search and the drills, with the defaults that the command line gives them. */
-import * as drill from "../app/experiments/drill.js";
-import * as designs from "../app/experiments/plan-design.js";
-import type { DesignExecution } from "../capacity/designs/plan-designs.js";
-import type { PlanOptions } from "../capacity/plan-options.js";
+import * as drill from "../app/experiments/drill.ts";
+import * as designs from "../app/experiments/plan-design.ts";
+import type { DesignExecution } from "../capacity/designs/plan-designs.ts";
+import type { PlanOptions } from "../capacity/plan-options.ts";
 
 export async function planDesign(
   file: string,

@@ -6,10 +6,10 @@
  * change, so they count as known. For example, a worker with one replica does not fail a pipeline just because Seatrial was
  * updated.
  */
-import type { Finding } from "../base/check/result.js";
-import { ruleOf } from "../check/rules/list.js";
-import { moreHarm, needsSlowStart, outcomeIn } from "../check/worsening.js";
-import type { Baseline, BaselineFinding, StoredCheck } from "../scenario/check/baseline.js";
+import type { Finding } from "../base/check/result.ts";
+import { ruleOf } from "../check/rules/list.ts";
+import { moreHarm, needsSlowStart, outcomeIn } from "../check/worsening.ts";
+import type { Baseline, BaselineFinding, StoredCheck } from "../scenario/check/baseline.ts";
 
 export function baselineOf(check: StoredCheck, origin: Pick<Baseline, "file" | "commit">): Baseline {
   const { findings, accepted = [], services = [], workloads = [], environments } = check;

@@ -4,14 +4,14 @@
  * For example, `sweep: [{ path: etcd.preVote, values: [true, false] }]` means `vary: { spec.etcd.preVote: [true, false] }`.
  */
 import { z } from "zod";
-import { closestOf } from "../base/spelling.js";
-import type { Problems } from "../kube/read/problems.js";
-import type { YamlPath } from "../kube/read/yaml-document.js";
-import { optional, withExactlyOneOf } from "../scenario/fields.js";
-import { name } from "../scenario/scalars.js";
-import { parsePath } from "../scenario/settings.js";
-import { addProblem, findField, type Place, placeBelow } from "../scenario/shape.js";
-import { type Axis, checkDistinct, listAxis } from "../scenario/variants.js";
+import { closestOf } from "../base/spelling.ts";
+import type { Problems } from "../kube/read/problems.ts";
+import type { YamlPath } from "../kube/read/yaml-document.ts";
+import { optional, withExactlyOneOf } from "../scenario/fields.ts";
+import { name } from "../scenario/scalars.ts";
+import { parsePath } from "../scenario/settings.ts";
+import { addProblem, findField, type Place, placeBelow } from "../scenario/shape.ts";
+import { type Axis, checkDistinct, listAxis } from "../scenario/variants.ts";
 
 const setting = z.record(z.string().min(1), z.unknown());
 

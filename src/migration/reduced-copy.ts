@@ -7,11 +7,11 @@
  *
  * For example, `{ hostNetwork: true }` in an earlier planned.yaml is read with `dnsPolicy: ClusterFirstWithHostNet`.
  */
-import { isMapping } from "../base/units/plain-data.js";
-import { headerOf } from "../kube/read/generated-text.js";
-import { REDUCED_NOTICE } from "../kube/read/reduce/reduce.js";
-import { withRenewedStamp } from "../kube/read/template-stamp.js";
-import type { YamlDocument } from "../kube/read/yaml-document.js";
+import { isMapping } from "../base/units/plain-data.ts";
+import { headerOf } from "../kube/read/generated-text.ts";
+import { REDUCED_NOTICE } from "../kube/read/reduce/reduce.ts";
+import { withRenewedStamp } from "../kube/read/template-stamp.ts";
+import type { YamlDocument } from "../kube/read/yaml-document.ts";
 
 /** Plans, witnesses and fixed scenarios have this comment, and their inline objects are reduced. */
 const WRITTEN_SCENARIO = /^# Written by seatrial\b/im;

@@ -6,11 +6,11 @@
  * Instead, scenario/spellings.ts asks this file whenever it matches a written name with a schema. For example, `doors` in
  * `spec.network` is validated and compiled as `entryPoints`, and an error in it has the line of `doors`.
  */
-import { isDeepEqual } from "../base/units/plain-data.js";
-import type { FileSource } from "../kube/read/file-source.js";
-import type { Problems } from "../kube/read/problems.js";
-import { releaseNamespaceWarning } from "../kube/read/release-namespace.js";
-import type { ScenarioSpec } from "../scenario/schema/scenario.js";
+import { isDeepEqual } from "../base/units/plain-data.ts";
+import type { FileSource } from "../kube/read/file-source.ts";
+import type { Problems } from "../kube/read/problems.ts";
+import { releaseNamespaceWarning } from "../kube/read/release-namespace.ts";
+import type { ScenarioSpec } from "../scenario/schema/scenario.ts";
 
 /**
  * A name of release 0.1.0 and its replacement. If other fields have the same current name, `beside` is a name that

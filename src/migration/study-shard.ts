@@ -14,11 +14,11 @@
  *
  * The tables need no change. Releases have only appended columns, and a missing cell is read like an empty one.
  */
-import type { PlacementFindings, Risk, RiskFix } from "../assessment/challenge/risks.js";
-import type { ChallengedVariant } from "../assessment/choice/variants/assess-variants.js";
-import type { PolicyOutcome } from "../assessment/judgement/judge.js";
-import type { Reason } from "../assessment/judgement/reasons.js";
-import type { ExperimentHead } from "../experiments/execution/kind.js";
+import type { PlacementFindings, Risk, RiskFix } from "../assessment/challenge/risks.ts";
+import type { ChallengedVariant } from "../assessment/choice/variants/assess-variants.ts";
+import type { PolicyOutcome } from "../assessment/judgement/judge.ts";
+import type { Reason } from "../assessment/judgement/reasons.ts";
+import type { ExperimentHead } from "../experiments/execution/kind.ts";
 
 /** For the runs of a study that requires something, if they have no outcome. */
 export const NO_OUTCOME_WARNING =

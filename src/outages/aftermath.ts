@@ -1,10 +1,10 @@
 /** Finds what a failure did besides failing requests: the quorums that it broke, and the pods that stay missing. */
 
-import { type ConditionRow, isQuorumOutage } from "../base/metrics/conditions.js";
-import { quorumEnd } from "../base/metrics/outage-ends.js";
-import { type Micros, SECOND } from "../base/units/time.js";
-import { courseAtEnd, firstFailureUs, isLasting, type OutageRun, slowerFirst } from "./recovery-time.js";
-import type { TrialFacts } from "./trial-facts.js";
+import { type ConditionRow, isQuorumOutage } from "../base/metrics/conditions.ts";
+import { quorumEnd } from "../base/metrics/outage-ends.ts";
+import { type Micros, SECOND } from "../base/units/time.ts";
+import { courseAtEnd, firstFailureUs, isLasting, type OutageRun, slowerFirst } from "./recovery-time.ts";
+import type { TrialFacts } from "./trial-facts.ts";
 import {
   type CapacityLeft,
   courseOfEnd,
@@ -12,7 +12,7 @@ import {
   type PodShortfall,
   type QuorumOutcome,
   type RecoveryTime,
-} from "./types.js";
+} from "./types.ts";
 
 /** Returns the worst run of etcd and of each application. */
 export function quorumOutcomes(runs: readonly OutageRun[], facts: TrialFacts): QuorumOutcome[] {

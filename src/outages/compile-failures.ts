@@ -1,13 +1,13 @@
-import { type FailureSelector, isName } from "../base/failures/failure-selectors.js";
-import type { Micros } from "../base/units/time.js";
-import { BadInput } from "../experiments/input/bad-input.js";
+import { type FailureSelector, isName } from "../base/failures/failure-selectors.ts";
+import type { Micros } from "../base/units/time.ts";
+import { BadInput } from "../experiments/input/bad-input.ts";
 import {
   compileAndValidate,
   type OpenedScenario,
   type ValidatedScenario,
-} from "../experiments/input/open-scenario.js";
-import type { NodePoolCount } from "../scenario/compile/topology.js";
-import type { Objective } from "../scenario/objectives.js";
+} from "../experiments/input/open-scenario.ts";
+import type { NodePoolCount } from "../scenario/compile/topology.ts";
+import type { Objective } from "../scenario/objectives.ts";
 
 /**
  * Like {@link compileAndValidate}, but it also decides which failures are tried: those of `--each-failure`, the one of
@@ -30,7 +30,7 @@ export async function compileWithFailures(
   const { eachFailure = false, failure } = options;
   // These modules load the simulator, which the main thread otherwise does not need.
   const withStandard = async (omitsMachines: boolean) =>
-    (await import("./each-failure.js")).withEachFailure(
+    (await import("./each-failure.ts")).withEachFailure(
       valid,
       omitsMachines ? { ...opened, omitsMachines } : opened,
       compile,
@@ -38,10 +38,10 @@ export async function compileWithFailures(
   const withMissing = async () => {
     const selectors = mayAddFailures(opened, valid) ? standardSelectorsOf(valid) : [];
     if (selectors.length === 0) return valid;
-    return (await import("./missing-failures.js")).withMissingFailures(valid, opened, selectors, compile);
+    return (await import("./missing-failures.ts")).withMissingFailures(valid, opened, selectors, compile);
   };
   if (failure === undefined) return eachFailure ? withStandard(false) : withMissing();
-  const { withOneFailure } = await import("./one-failure.js");
+  const { withOneFailure } = await import("./one-failure.ts");
   return withOneFailure(valid, failure, eachFailure, { withStandard, withMissing });
 }
 

@@ -1,10 +1,10 @@
 /** Finds what each data store lost in its worst run. */
 import { greatest } from "d3-array";
-import type { ConditionRow } from "../base/metrics/conditions.js";
-import { worseFirst } from "../base/metrics/run-values.js";
-import { DATA_METRICS } from "../experiments/runner/objectives.js";
-import type { OutageRun } from "./recovery-time.js";
-import type { Measured, RecoveryRow, StoreOutcome } from "./types.js";
+import type { ConditionRow } from "../base/metrics/conditions.ts";
+import { worseFirst } from "../base/metrics/run-values.ts";
+import { DATA_METRICS } from "../experiments/runner/objectives.ts";
+import type { OutageRun } from "./recovery-time.ts";
+import type { Measured, RecoveryRow, StoreOutcome } from "./types.ts";
 
 /** A store that never accepted a write has no values. */
 export function dataLosses(runs: readonly OutageRun[]): StoreOutcome[] {

@@ -8,15 +8,15 @@
  * For example, there are nodes with 4 and 8 CPUs, and pods that request 5 and 2. The first pod fits only the large node.
  * BestFit puts the second beside it, and FirstFit on the small node. The result names the second pod, with `same: 1`.
  */
-import { present } from "../base/assert.js";
-import type { Micros } from "../base/units/time.js";
-import type { Cluster } from "../cluster/cluster.js";
-import type { PolicyModel, ScenarioModel } from "../cluster/model/model.js";
-import { clustersIn, createRun, type Simulated } from "../cluster/simulate.js";
-import type { PodRecord } from "../cluster/store/records.js";
-import { registryFor } from "../experiments/runner/simulate-cluster.js";
-import type { FilterDiagnosis, ScoreDetail } from "../policies/framework/diagnosis.js";
-import type { registryWith } from "../policies/registry.js";
+import { present } from "../base/assert.ts";
+import type { Micros } from "../base/units/time.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { PolicyModel, ScenarioModel } from "../cluster/model/model.ts";
+import { clustersIn, createRun, type Simulated } from "../cluster/simulate.ts";
+import type { PodRecord } from "../cluster/store/records.ts";
+import { registryFor } from "../experiments/runner/simulate-cluster.ts";
+import type { FilterDiagnosis, ScoreDetail } from "../policies/framework/diagnosis.ts";
+import type { registryWith } from "../policies/registry.ts";
 
 export interface NodeScore {
   readonly node: string;

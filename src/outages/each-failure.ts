@@ -3,32 +3,32 @@
  * no standard failure can stand: damaged data, and a failure with a way back.
  */
 
-import { present } from "../base/assert.js";
-import { distinctFailureName, partsOfName, standardName } from "../base/failures/occurrence-names.js";
-import type { FailureTarget } from "../base/failures/targets.js";
-import { durationText } from "../base/units/duration-text.js";
-import { sortTexts } from "../base/units/lists.js";
-import { HOUR, type Micros } from "../base/units/time.js";
-import { lastRepairUs } from "../cluster/failures/failure-times.js";
-import { type FailureModel, statedDuration } from "../cluster/model/failures.js";
-import type { Model, ScenarioModel } from "../cluster/model/model.js";
-import { type Simulated, simulatedUntil } from "../cluster/simulate.js";
-import { mean } from "../engine/variates.js";
-import { BadInput } from "../experiments/input/bad-input.js";
-import { eachFailureWarnings } from "../experiments/input/each-failure-warning.js";
-import type { OpenedScenario, ValidatedScenario } from "../experiments/input/open-scenario.js";
-import { deliverSignals } from "../experiments/runner/pool.js";
-import { registryFor } from "../experiments/runner/simulate-cluster.js";
-import { publishedRates, withRates } from "../scenario/compile/failures.js";
-import { classifyFailure } from "../scenario/failure-classes.js";
-import { type NodesBeforeFailure, stateOf } from "./equivalent-machines.js";
-import { placementOf, type RunBeforeFailure } from "./selected-machines.js";
-import { BEFORE_FAILURE_US, settlingUs, withoutRunbooks } from "./settling.js";
-import { failuresBeforeReturningSteps } from "./slow-runbooks.js";
-import { type Rates, type StandardFailure, standardFailures } from "./standard-failures.js";
-import type { Survival } from "./survivals.js";
-import { unfencedReturnsIn } from "./unfenced-returns.js";
-import { waysBackIn } from "./way-back.js";
+import { present } from "../base/assert.ts";
+import { distinctFailureName, partsOfName, standardName } from "../base/failures/occurrence-names.ts";
+import type { FailureTarget } from "../base/failures/targets.ts";
+import { durationText } from "../base/units/duration-text.ts";
+import { sortTexts } from "../base/units/lists.ts";
+import { HOUR, type Micros } from "../base/units/time.ts";
+import { lastRepairUs } from "../cluster/failures/failure-times.ts";
+import { type FailureModel, statedDuration } from "../cluster/model/failures.ts";
+import type { Model, ScenarioModel } from "../cluster/model/model.ts";
+import { type Simulated, simulatedUntil } from "../cluster/simulate.ts";
+import { mean } from "../engine/variates.ts";
+import { BadInput } from "../experiments/input/bad-input.ts";
+import { eachFailureWarnings } from "../experiments/input/each-failure-warning.ts";
+import type { OpenedScenario, ValidatedScenario } from "../experiments/input/open-scenario.ts";
+import { deliverSignals } from "../experiments/runner/pool.ts";
+import { registryFor } from "../experiments/runner/simulate-cluster.ts";
+import { publishedRates, withRates } from "../scenario/compile/failures.ts";
+import { classifyFailure } from "../scenario/failure-classes.ts";
+import { type NodesBeforeFailure, stateOf } from "./equivalent-machines.ts";
+import { placementOf, type RunBeforeFailure } from "./selected-machines.ts";
+import { BEFORE_FAILURE_US, settlingUs, withoutRunbooks } from "./settling.ts";
+import { failuresBeforeReturningSteps } from "./slow-runbooks.ts";
+import { type Rates, type StandardFailure, standardFailures } from "./standard-failures.ts";
+import type { Survival } from "./survivals.ts";
+import { unfencedReturnsIn } from "./unfenced-returns.ts";
+import { waysBackIn } from "./way-back.ts";
 
 /** With more different failures, only a selection of the nodes and racks is tried. */
 const EXHAUSTIVE_MAX = 200;

@@ -6,16 +6,16 @@
  * between runs, so a choice names one machine for each run. In every run, each machine is then either chosen or
  * represented by exactly one equivalent machine. The worst case and the sum over all machines are therefore kept.
  */
-import { present } from "../base/assert.js";
-import type { FailureTarget } from "../base/failures/targets.js";
-import { parseSubject } from "../base/metrics/subject.js";
-import { sortTexts } from "../base/units/lists.js";
-import type { Cluster } from "../cluster/cluster.js";
-import { isActive } from "../cluster/controllers/pods.js";
-import { clustersOf } from "../cluster/model/clusters.js";
-import type { Model } from "../cluster/model/model.js";
-import { clustersIn, type Simulated } from "../cluster/simulate.js";
-import { LABEL_HOSTNAME, LABEL_RACK } from "../topology/topology.js";
+import { present } from "../base/assert.ts";
+import type { FailureTarget } from "../base/failures/targets.ts";
+import { parseSubject } from "../base/metrics/subject.ts";
+import { sortTexts } from "../base/units/lists.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import { isActive } from "../cluster/controllers/pods.ts";
+import { clustersOf } from "../cluster/model/clusters.ts";
+import type { Model } from "../cluster/model/model.ts";
+import { clustersIn, type Simulated } from "../cluster/simulate.ts";
+import { LABEL_HOSTNAME, LABEL_RACK } from "../topology/topology.ts";
 
 /** A node or a rack. */
 export interface NodeOrRack {

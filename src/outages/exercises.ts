@@ -1,22 +1,22 @@
 /** The failures and drains that a drill can rehearse and `run --failure` can repeat, and the model that has only one of them. */
-import type { ClassifiedFailure } from "../base/failures/failure-selectors.js";
-import type { FailureTarget } from "../base/failures/targets.js";
-import { quoted } from "../base/shell-word.js";
-import { isStep } from "../base/step-kinds.js";
-import { closestKnown, knownName, withShownNames } from "../base/typed-names.js";
-import type { Micros } from "../base/units/time.js";
-import type { Variate } from "../base/units/variate.js";
-import { listText } from "../base/words.js";
-import { nodesOf } from "../cluster/failures/failure-targets.js";
-import type { FailureModel } from "../cluster/model/failures.js";
-import type { ActorModel } from "../cluster/model/manual-actions.js";
-import type { Model } from "../cluster/model/model.js";
-import { mean } from "../engine/variates.js";
-import { BadInput } from "../experiments/input/bad-input.js";
-import { classifyFailure } from "../scenario/failure-classes.js";
-import { injectionUs } from "./each-failure.js";
-import { settlingUs } from "./settling.js";
-import { standardFailures } from "./standard-failures.js";
+import type { ClassifiedFailure } from "../base/failures/failure-selectors.ts";
+import type { FailureTarget } from "../base/failures/targets.ts";
+import { quoted } from "../base/shell-word.ts";
+import { isStep } from "../base/step-kinds.ts";
+import { closestKnown, knownName, withShownNames } from "../base/typed-names.ts";
+import type { Micros } from "../base/units/time.ts";
+import type { Variate } from "../base/units/variate.ts";
+import { listText } from "../base/words.ts";
+import { nodesOf } from "../cluster/failures/failure-targets.ts";
+import type { FailureModel } from "../cluster/model/failures.ts";
+import type { ActorModel } from "../cluster/model/manual-actions.ts";
+import type { Model } from "../cluster/model/model.ts";
+import { mean } from "../engine/variates.ts";
+import { BadInput } from "../experiments/input/bad-input.ts";
+import { classifyFailure } from "../scenario/failure-classes.ts";
+import { injectionUs } from "./each-failure.ts";
+import { settlingUs } from "./settling.ts";
+import { standardFailures } from "./standard-failures.ts";
 
 export interface Exercise {
   readonly name: string;

@@ -3,13 +3,13 @@
  * recovery table. assessment/judgement/failure-results.ts adds what they mean for the objectives.
  */
 
-import { assert, present } from "../base/assert.js";
-import { isWithoutQuorum } from "../base/metrics/outage-ends.js";
-import { isPlacedStore } from "../base/metrics/subject.js";
-import { type Micros, SECOND } from "../base/units/time.js";
-import { capacityLeft, longestInOneCluster, quorumOutcomes } from "./aftermath.js";
-import { dataLosses, hasLostData, worst } from "./data-losses.js";
-import { downClustersIn } from "./lost-clusters.js";
+import { assert, present } from "../base/assert.ts";
+import { isWithoutQuorum } from "../base/metrics/outage-ends.ts";
+import { isPlacedStore } from "../base/metrics/subject.ts";
+import { type Micros, SECOND } from "../base/units/time.ts";
+import { capacityLeft, longestInOneCluster, quorumOutcomes } from "./aftermath.ts";
+import { dataLosses, hasLostData, worst } from "./data-losses.ts";
+import { downClustersIn } from "./lost-clusters.ts";
 import {
   canStillMiss,
   failingFractionOf,
@@ -22,8 +22,8 @@ import {
   slowerFirst,
   wasClosedOut,
   wasDownBefore,
-} from "./recovery-time.js";
-import type { TrialFacts } from "./trial-facts.js";
+} from "./recovery-time.ts";
+import type { TrialFacts } from "./trial-facts.ts";
 import {
   type FailureEffects,
   type ManualAction,
@@ -31,8 +31,8 @@ import {
   type MeasuredRow,
   type StoreOutcome,
   worstCourse,
-} from "./types.js";
-import { downtimePerYear } from "./yearly.js";
+} from "./types.ts";
+import { downtimePerYear } from "./yearly.ts";
 
 /** The runs of one policy under one failure, or under all failures that share their runs. */
 export interface RunsUnderFailure {

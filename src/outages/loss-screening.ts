@@ -4,20 +4,20 @@
  * what a loss costs.
  */
 import { sum } from "d3-array";
-import { present } from "../base/assert.js";
-import type { Cluster } from "../cluster/cluster.js";
-import { isActive } from "../cluster/controllers/pods.js";
-import { clusterOfNode, clustersOf } from "../cluster/model/clusters.js";
-import type { Model } from "../cluster/model/model.js";
-import type { NetworkState } from "../cluster/network/network.js";
-import { clustersIn, type Simulated } from "../cluster/simulate.js";
-import { objectsOf } from "../cluster/store/objects-at.js";
-import type { PodRecord } from "../cluster/store/records.js";
-import { FAILURE_RATE_MIN } from "../cluster/traffic/flows.js";
-import type { Traffic } from "../cluster/traffic/traffic.js";
-import { PlacementCluster } from "../placement/cluster.js";
-import { smallLosses } from "../placement/small-losses.js";
-import { podRequestsOf, roundedAmount } from "../policies/framework/pod-requests.js";
+import { present } from "../base/assert.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import { isActive } from "../cluster/controllers/pods.ts";
+import { clusterOfNode, clustersOf } from "../cluster/model/clusters.ts";
+import type { Model } from "../cluster/model/model.ts";
+import type { NetworkState } from "../cluster/network/network.ts";
+import { clustersIn, type Simulated } from "../cluster/simulate.ts";
+import { objectsOf } from "../cluster/store/objects-at.ts";
+import type { PodRecord } from "../cluster/store/records.ts";
+import { FAILURE_RATE_MIN } from "../cluster/traffic/flows.ts";
+import type { Traffic } from "../cluster/traffic/traffic.ts";
+import { PlacementCluster } from "../placement/cluster.ts";
+import { smallLosses } from "../placement/small-losses.ts";
+import { podRequestsOf, roundedAmount } from "../policies/framework/pod-requests.ts";
 
 export interface ScreenedHarm {
   /**

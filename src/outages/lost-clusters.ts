@@ -1,7 +1,7 @@
 /** Finds the clusters that a run has lost, in a scenario with several clusters. */
 
-import type { ConditionRow } from "../base/metrics/conditions.js";
-import type { OutageRun } from "./recovery-time.js";
+import type { ConditionRow } from "../base/metrics/conditions.ts";
+import type { OutageRun } from "./recovery-time.ts";
 
 /** Returns the clusters that are down as a whole, or abandoned. */
 export function lostClustersIn(run: OutageRun): string[] {

@@ -9,24 +9,24 @@
  * six: two each for the loss of a, b and c. The RTO must hold in all six, and the availability in the first two.
  */
 
-import { type FailureSelector, isName, selects } from "../base/failures/failure-selectors.js";
-import { NORMAL_OPERATION } from "../base/failures/occurrence-names.js";
-import type { FailureTarget } from "../base/failures/targets.js";
-import { type Micros, SECOND } from "../base/units/time.js";
-import { listText } from "../base/words.js";
-import { nodesOf } from "../cluster/failures/failure-targets.js";
-import { type FailureModel, statedDuration } from "../cluster/model/failures.js";
-import type { Model } from "../cluster/model/model.js";
-import { mean } from "../engine/variates.js";
-import type { OpenedScenario, ValidatedScenario } from "../experiments/input/open-scenario.js";
-import { DATA_METRICS } from "../experiments/runner/objectives.js";
-import { separateFailuresOf } from "../experiments/statistics/failure-runs.js";
-import { classifyFailure } from "../scenario/failure-classes.js";
-import type { Objective } from "../scenario/objectives.js";
-import type { Topology } from "../topology/topology.js";
-import { drainsLike, failuresToTry, fittingHorizonUs, injectionUs, keyOf } from "./each-failure.js";
-import { settlingUs, withoutRunbooks } from "./settling.js";
-import { standardFailures } from "./standard-failures.js";
+import { type FailureSelector, isName, selects } from "../base/failures/failure-selectors.ts";
+import { NORMAL_OPERATION } from "../base/failures/occurrence-names.ts";
+import type { FailureTarget } from "../base/failures/targets.ts";
+import { type Micros, SECOND } from "../base/units/time.ts";
+import { listText } from "../base/words.ts";
+import { nodesOf } from "../cluster/failures/failure-targets.ts";
+import { type FailureModel, statedDuration } from "../cluster/model/failures.ts";
+import type { Model } from "../cluster/model/model.ts";
+import { mean } from "../engine/variates.ts";
+import type { OpenedScenario, ValidatedScenario } from "../experiments/input/open-scenario.ts";
+import { DATA_METRICS } from "../experiments/runner/objectives.ts";
+import { separateFailuresOf } from "../experiments/statistics/failure-runs.ts";
+import { classifyFailure } from "../scenario/failure-classes.ts";
+import type { Objective } from "../scenario/objectives.ts";
+import type { Topology } from "../topology/topology.ts";
+import { drainsLike, failuresToTry, fittingHorizonUs, injectionUs, keyOf } from "./each-failure.ts";
+import { settlingUs, withoutRunbooks } from "./settling.ts";
+import { standardFailures } from "./standard-failures.ts";
 
 /** `recompile` compiles the scenario again with another horizon. */
 export async function withMissingFailures(

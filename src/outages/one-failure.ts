@@ -3,11 +3,11 @@
  * and the length that they have among all failures, and so the same results.
  */
 
-import { present } from "../base/assert.js";
-import type { FailureModel } from "../cluster/model/failures.js";
-import type { ValidatedScenario } from "../experiments/input/open-scenario.js";
-import { separateFailuresOf } from "../experiments/statistics/failure-runs.js";
-import { allExercises, chooseExercise, type Exercise, failuresText, knownFailure } from "./exercises.js";
+import { present } from "../base/assert.ts";
+import type { FailureModel } from "../cluster/model/failures.ts";
+import type { ValidatedScenario } from "../experiments/input/open-scenario.ts";
+import { separateFailuresOf } from "../experiments/statistics/failure-runs.ts";
+import { allExercises, chooseExercise, type Exercise, failuresText, knownFailure } from "./exercises.ts";
 
 interface Compilers {
   /** Compiles the scenario as `--each-failure` does. */

@@ -1,11 +1,11 @@
 /** Finds when the failures and steps of a run have had their time to settle. */
 
-import { failureNameOf } from "../base/failures/occurrence-names.js";
-import { type InjectedFailure, isOfStep } from "../base/metrics/replication.js";
-import { idleSinceUs } from "../base/metrics/runbooks.js";
-import type { Micros } from "../base/units/time.js";
-import type { OutageRun } from "./recovery-time.js";
-import type { TrialFacts } from "./trial-facts.js";
+import { failureNameOf } from "../base/failures/occurrence-names.ts";
+import { type InjectedFailure, isOfStep } from "../base/metrics/replication.ts";
+import { idleSinceUs } from "../base/metrics/runbooks.ts";
+import type { Micros } from "../base/units/time.ts";
+import type { OutageRun } from "./recovery-time.ts";
+import type { TrialFacts } from "./trial-facts.ts";
 
 /** A step matters to the end of the run only while its outage lasts. */
 export function disturbancesIn({ failures, unfelt = [] }: OutageRun): InjectedFailure[] {

@@ -1,8 +1,8 @@
 /** Builds recovery.csv, which has a row for each policy, failure and Service. */
 
-import type { Replication } from "../base/metrics/replication.js";
-import { derived, type Table, type TableCell } from "../experiments/results/columns.js";
-import type { Measured, RecoveryTable } from "./types.js";
+import type { Replication } from "../base/metrics/replication.ts";
+import { derived, type Table, type TableCell } from "../experiments/results/columns.ts";
+import type { Measured, RecoveryTable } from "./types.ts";
 
 export const RECOVERY_FILE = "recovery.csv";
 

@@ -1,9 +1,9 @@
 /** Finds how one Service came through the failures of one run: for how long it suffered, and what ended that. */
 
-import type { CauseKindName } from "../base/metrics/cause-kinds.js";
-import type { CauseRow } from "../base/metrics/causes.js";
-import type { CauseName, ConditionRow } from "../base/metrics/conditions.js";
-import { isDown } from "../base/metrics/down.js";
+import type { CauseKindName } from "../base/metrics/cause-kinds.ts";
+import type { CauseRow } from "../base/metrics/causes.ts";
+import type { CauseName, ConditionRow } from "../base/metrics/conditions.ts";
+import { isDown } from "../base/metrics/down.ts";
 import {
   endOf,
   isWithoutQuorum,
@@ -11,19 +11,19 @@ import {
   type OutageEnd,
   quorumEnd,
   recoveryIn,
-} from "../base/metrics/outage-ends.js";
+} from "../base/metrics/outage-ends.ts";
 import {
   type FailureRow,
   isOfStep,
   type MetricValue,
   type Replication,
   withoutStepRows,
-} from "../base/metrics/replication.js";
-import { isPlacedStore } from "../base/metrics/subject.js";
-import { MINUTE, type Micros, SECOND } from "../base/units/time.js";
-import { disturbancesIn, prospectOf } from "./prospects.js";
-import type { TrialFacts } from "./trial-facts.js";
-import { COURSES, courseOfEnd, type ManualAction, type RecoveryCourse, type RecoveryTime } from "./types.js";
+} from "../base/metrics/replication.ts";
+import { isPlacedStore } from "../base/metrics/subject.ts";
+import { MINUTE, type Micros, SECOND } from "../base/units/time.ts";
+import { disturbancesIn, prospectOf } from "./prospects.ts";
+import type { TrialFacts } from "./trial-facts.ts";
+import { COURSES, courseOfEnd, type ManualAction, type RecoveryCourse, type RecoveryTime } from "./types.ts";
 
 export type OutageRun = Pick<
   Replication,

@@ -6,11 +6,11 @@
  * blocks, and one random machine counts for each block, which is an unbiased estimate of their sum.
  */
 import { greatest, range, sum } from "d3-array";
-import { present } from "../base/assert.js";
-import type { Simulated } from "../cluster/simulate.js";
-import type { RandomStream } from "../engine/random.js";
-import { type NodeOrRack, specialNodes, stateOf } from "./equivalent-machines.js";
-import { lossScreening, type ScreenedHarm } from "./loss-screening.js";
+import { present } from "../base/assert.ts";
+import type { Simulated } from "../cluster/simulate.ts";
+import type { RandomStream } from "../engine/random.ts";
+import { type NodeOrRack, specialNodes, stateOf } from "./equivalent-machines.ts";
+import { lossScreening, type ScreenedHarm } from "./loss-screening.ts";
 
 /** The number of blocks, which groups share by their size. Each has at least one. */
 const SAMPLE_SIZE = 15;

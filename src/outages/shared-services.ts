@@ -1,7 +1,7 @@
 /** Finds workloads that stand in for each other behind one Service, such as one Deployment for each zone. */
-import type { Model } from "../cluster/model/model.js";
-import { compileMatchLabels } from "../kube/api/selectors.js";
-import { isWorkload, subjectOf } from "../kube/rules/workload-kinds.js";
+import type { Model } from "../cluster/model/model.ts";
+import { compileMatchLabels } from "../kube/api/selectors.ts";
+import { isWorkload, subjectOf } from "../kube/rules/workload-kinds.ts";
 
 /** Returns each set of several workloads that one Service selects, and that run the same images. */
 export function interchangeableWorkloads({ objects }: Pick<Model, "objects">): string[][] {

@@ -5,26 +5,26 @@
  * extract, which is plain data that a shard stores.
  */
 
-import { present } from "../base/assert.js";
-import type { Slowdown } from "../base/failures/fault-injector.js";
-import type { LatencyBound } from "../base/metrics/state-facts.js";
-import { type Micros, SECOND } from "../base/units/time.js";
-import { type ApplicationModel, instancesOf, ROLES } from "../cluster/applications/rules/model.js";
-import { storeRulesOf } from "../cluster/applications/rules/places.js";
-import { isShiftStep } from "../cluster/entry-points/dns-shifts.js";
-import { centresOf } from "../cluster/failures/failure-targets.js";
-import { providerOutageAfter } from "../cluster/failures/provider-api.js";
-import { exceedsGracePeriod } from "../cluster/kubelets/termination-time.js";
-import { demandAt, peakDemand } from "../cluster/load/rules/demand.js";
-import type { DataModel } from "../cluster/model/data.js";
-import { damagesOf, type FailureModel } from "../cluster/model/failures.js";
-import type { Model } from "../cluster/model/model.js";
-import { workloadsBehind } from "../cluster/model/request-rates.js";
-import { mean } from "../engine/variates.js";
-import { gracePeriodUs } from "../kube/api/pods.js";
-import { isScalable, podSpecOf, subjectOf } from "../kube/rules/workload-kinds.js";
-import { interchangeableWorkloads } from "./shared-services.js";
-import { type UnfencedReturn, unfencedReturnsIn } from "./unfenced-returns.js";
+import { present } from "../base/assert.ts";
+import type { Slowdown } from "../base/failures/fault-injector.ts";
+import type { LatencyBound } from "../base/metrics/state-facts.ts";
+import { type Micros, SECOND } from "../base/units/time.ts";
+import { type ApplicationModel, instancesOf, ROLES } from "../cluster/applications/rules/model.ts";
+import { storeRulesOf } from "../cluster/applications/rules/places.ts";
+import { isShiftStep } from "../cluster/entry-points/dns-shifts.ts";
+import { centresOf } from "../cluster/failures/failure-targets.ts";
+import { providerOutageAfter } from "../cluster/failures/provider-api.ts";
+import { exceedsGracePeriod } from "../cluster/kubelets/termination-time.ts";
+import { demandAt, peakDemand } from "../cluster/load/rules/demand.ts";
+import type { DataModel } from "../cluster/model/data.ts";
+import { damagesOf, type FailureModel } from "../cluster/model/failures.ts";
+import type { Model } from "../cluster/model/model.ts";
+import { workloadsBehind } from "../cluster/model/request-rates.ts";
+import { mean } from "../engine/variates.ts";
+import { gracePeriodUs } from "../kube/api/pods.ts";
+import { isScalable, podSpecOf, subjectOf } from "../kube/rules/workload-kinds.ts";
+import { interchangeableWorkloads } from "./shared-services.ts";
+import { type UnfencedReturn, unfencedReturnsIn } from "./unfenced-returns.ts";
 
 export interface SimplificationFacts {
   /** The names of the rows that `spec.assumptions` accepts. */

@@ -7,18 +7,18 @@
  * not tried the restart. Without `for`, the same run is complete.
  */
 
-import { failureNameOf } from "../base/failures/occurrence-names.js";
-import { type InjectedFailure, isOfStep } from "../base/metrics/replication.js";
-import type { RunbookRun } from "../base/metrics/runbooks.js";
-import { isStep } from "../base/step-kinds.js";
-import { MINUTE, type Micros } from "../base/units/time.js";
-import { statedDuration } from "../cluster/model/failures.js";
-import type { ActorModel, ActorStep } from "../cluster/model/manual-actions.js";
-import type { Model } from "../cluster/model/model.js";
-import type { OutageRun } from "./recovery-time.js";
-import { longestUs } from "./settling.js";
-import type { TrialFacts } from "./trial-facts.js";
-import type { UntriedWayBack } from "./way-back.js";
+import { failureNameOf } from "../base/failures/occurrence-names.ts";
+import { type InjectedFailure, isOfStep } from "../base/metrics/replication.ts";
+import type { RunbookRun } from "../base/metrics/runbooks.ts";
+import { isStep } from "../base/step-kinds.ts";
+import { MINUTE, type Micros } from "../base/units/time.ts";
+import { statedDuration } from "../cluster/model/failures.ts";
+import type { ActorModel, ActorStep } from "../cluster/model/manual-actions.ts";
+import type { Model } from "../cluster/model/model.ts";
+import type { OutageRun } from "./recovery-time.ts";
+import { longestUs } from "./settling.ts";
+import type { TrialFacts } from "./trial-facts.ts";
+import type { UntriedWayBack } from "./way-back.ts";
 
 /** The runbooks that react to an outage, and the failures that have an end. It is plain data, which a shard stores. */
 export interface RunbookTimes {

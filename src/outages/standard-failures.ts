@@ -1,22 +1,22 @@
 /** Lists the failures that `--each-failure` tries: those of every node, rack, centre, site, cluster and link. */
 
-import { present } from "../base/assert.js";
-import type { FailureKindName } from "../base/failures/failure-kinds.js";
-import { type StandardName, standardName } from "../base/failures/occurrence-names.js";
-import type { FailureTarget } from "../base/failures/targets.js";
-import { placeText, termFor } from "../base/topology-terms.js";
-import { sortTexts } from "../base/units/lists.js";
-import type { FailureModel } from "../cluster/model/failures.js";
-import type { Model } from "../cluster/model/model.js";
-import { clusterNames } from "../topology/topology.js";
+import { present } from "../base/assert.ts";
+import type { FailureKindName } from "../base/failures/failure-kinds.ts";
+import { type StandardName, standardName } from "../base/failures/occurrence-names.ts";
+import type { FailureTarget } from "../base/failures/targets.ts";
+import { placeText, termFor } from "../base/topology-terms.ts";
+import { sortTexts } from "../base/units/lists.ts";
+import type { FailureModel } from "../cluster/model/failures.ts";
+import type { Model } from "../cluster/model/model.ts";
+import { clusterNames } from "../topology/topology.ts";
 import {
   chooseMachines,
   type MachineChoice,
   type NodeOrRack,
   type NodesBeforeFailure,
   nodeKinds,
-} from "./equivalent-machines.js";
-import { type MachineSelection, type RunBeforeFailure, selectMachines } from "./selected-machines.js";
+} from "./equivalent-machines.ts";
+import { type MachineSelection, type RunBeforeFailure, selectMachines } from "./selected-machines.ts";
 
 export type Rates = NonNullable<FailureModel["expected"]>;
 

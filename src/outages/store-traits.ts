@@ -1,9 +1,9 @@
 /** How the stores of a scenario replicate and keep their data. It explains a loss of data, and says which remedies apply. */
 
-import { ROLES } from "../cluster/applications/rules/model.js";
-import { storeRulesOf } from "../cluster/applications/rules/places.js";
-import { dataStoragesOf, type StoredData } from "../cluster/model/data.js";
-import type { Model } from "../cluster/model/model.js";
+import { ROLES } from "../cluster/applications/rules/model.ts";
+import { storeRulesOf } from "../cluster/applications/rules/places.ts";
+import { dataStoragesOf, type StoredData } from "../cluster/model/data.ts";
+import type { Model } from "../cluster/model/model.ts";
 
 export interface StoreTraits {
   /** The applications that cannot replicate synchronously. */

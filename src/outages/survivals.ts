@@ -2,9 +2,9 @@
  * Lists the losses that a capacity plan must survive. A loss is a power failure of one node, rack, centre,
  * site or cluster.
  */
-import type { FailureSelector } from "../base/failures/failure-selectors.js";
-import type { Node } from "../kube/api/nodes.js";
-import { LABEL_RACK, LABEL_REGION, LABEL_ZONE } from "../topology/topology.js";
+import type { FailureSelector } from "../base/failures/failure-selectors.ts";
+import type { Node } from "../kube/api/nodes.ts";
+import { LABEL_RACK, LABEL_REGION, LABEL_ZONE } from "../topology/topology.ts";
 
 /** What a plan can be required to survive: the failure of any one node, rack, centre, site or cluster. */
 export const SURVIVALS = ["anyNode", "anyRack", "anyCentre", "anySite", "anyCluster"] as const;

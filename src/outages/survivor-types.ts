@@ -1,7 +1,7 @@
 /** What can be said about the capacity that a failure leaves. Every statement of the terminal and the pages derives from it. */
 
-import type { StateName } from "../base/metrics/cluster-state.js";
-import type { BusyWorkload } from "../base/metrics/replication.js";
+import type { StateName } from "../base/metrics/cluster-state.ts";
+import type { BusyWorkload } from "../base/metrics/replication.ts";
 
 /** The answer of a plan's placement test for one loss, on the scenario's own nodes. Shards store it. */
 export interface LossFit {

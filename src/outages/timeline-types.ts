@@ -1,7 +1,7 @@
 /** The course of a disaster in the worst run. It is plain data, and its times are in seconds after the failure. */
-import type { CauseName } from "../base/metrics/conditions.js";
-import type { CapacityFit } from "../base/metrics/remaining-capacity.js";
-import type { OutageStage } from "./diagnosis/stages.js";
+import type { CauseName } from "../base/metrics/conditions.ts";
+import type { CapacityFit } from "../base/metrics/remaining-capacity.ts";
+import type { OutageStage } from "./diagnosis/stages.ts";
 
 export interface RecoveryTimeline {
   /** The Service whose recovery the stages describe. */

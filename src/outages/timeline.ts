@@ -1,27 +1,27 @@
 /** Builds the {@link RecoveryTimeline} of a failure from its worst run. */
-import { recoveryIn } from "../base/metrics/outage-ends.js";
-import { fittingFraction } from "../base/metrics/remaining-capacity.js";
+import { recoveryIn } from "../base/metrics/outage-ends.ts";
+import { fittingFraction } from "../base/metrics/remaining-capacity.ts";
 import {
   type FailureRow,
   type InjectedFailure,
   isOfStep,
   outageStartUs,
-} from "../base/metrics/replication.js";
-import { idleSinceUs, interventionOf, type RunbookRun, type RunbookStep } from "../base/metrics/runbooks.js";
-import { qualifiedName } from "../base/metrics/subject.js";
-import { isStep } from "../base/step-kinds.js";
-import { type Micros, SECOND } from "../base/units/time.js";
-import { type OutageStage, stagesOf } from "./diagnosis/stages.js";
-import { type OutageRun, recoveryTimeOf, rowsOf, withFailuresFirst } from "./recovery-time.js";
+} from "../base/metrics/replication.ts";
+import { idleSinceUs, interventionOf, type RunbookRun, type RunbookStep } from "../base/metrics/runbooks.ts";
+import { qualifiedName } from "../base/metrics/subject.ts";
+import { isStep } from "../base/step-kinds.ts";
+import { type Micros, SECOND } from "../base/units/time.ts";
+import { type OutageStage, stagesOf } from "./diagnosis/stages.ts";
+import { type OutageRun, recoveryTimeOf, rowsOf, withFailuresFirst } from "./recovery-time.ts";
 import type {
   CarriedLoad,
   RecoveryTimeline,
   TimelineStage,
   TimelineStep,
   WayBack,
-} from "./timeline-types.js";
-import type { TrialFacts } from "./trial-facts.js";
-import type { FailureOutcome, RecoveryRow } from "./types.js";
+} from "./timeline-types.ts";
+import type { TrialFacts } from "./trial-facts.ts";
+import type { FailureOutcome, RecoveryRow } from "./types.ts";
 
 /** `shown` is the row whose recovery the results describe. They are empty if they do not apply. */
 export function disasterResults(

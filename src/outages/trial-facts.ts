@@ -1,39 +1,39 @@
 /** What the outcomes of a scenario's failures depend on, besides the runs. It is plain data, which a shard can store. */
 
-import { type FailureKindName, hasTrait } from "../base/failures/failure-kinds.js";
+import { type FailureKindName, hasTrait } from "../base/failures/failure-kinds.ts";
 import {
   type ClassifiedFailure,
   type FailureClass,
   type FailureSelector,
   selects,
-} from "../base/failures/failure-selectors.js";
-import { isStep } from "../base/step-kinds.js";
-import { type Micros, SECOND } from "../base/units/time.js";
-import { storeRulesOf } from "../cluster/applications/rules/places.js";
-import { repairOf } from "../cluster/failures/node-repairs.js";
-import { clusterOfNode } from "../cluster/model/clusters.js";
-import { cachesOf } from "../cluster/model/data.js";
-import type { FailureModel } from "../cluster/model/failures.js";
-import type { ActorModel } from "../cluster/model/manual-actions.js";
-import type { Model } from "../cluster/model/model.js";
-import { type RequirementsModel, requiredCapacity } from "../cluster/model/requirements.js";
-import { gracePeriodsOf } from "../cluster/results/grace-periods.js";
-import { emptyTurnOf, separateFailuresOf } from "../experiments/statistics/failure-runs.js";
-import { DURATION_ANNOTATION } from "../kube/api/well-known.js";
-import { isWorkload, managedBy, subjectOf } from "../kube/rules/workload-kinds.js";
-import { placeholdersOf } from "../scenario/compile/wait-subjects.js";
+} from "../base/failures/failure-selectors.ts";
+import { isStep } from "../base/step-kinds.ts";
+import { type Micros, SECOND } from "../base/units/time.ts";
+import { storeRulesOf } from "../cluster/applications/rules/places.ts";
+import { repairOf } from "../cluster/failures/node-repairs.ts";
+import { clusterOfNode } from "../cluster/model/clusters.ts";
+import { cachesOf } from "../cluster/model/data.ts";
+import type { FailureModel } from "../cluster/model/failures.ts";
+import type { ActorModel } from "../cluster/model/manual-actions.ts";
+import type { Model } from "../cluster/model/model.ts";
+import { type RequirementsModel, requiredCapacity } from "../cluster/model/requirements.ts";
+import { gracePeriodsOf } from "../cluster/results/grace-periods.ts";
+import { emptyTurnOf, separateFailuresOf } from "../experiments/statistics/failure-runs.ts";
+import { DURATION_ANNOTATION } from "../kube/api/well-known.ts";
+import { isWorkload, managedBy, subjectOf } from "../kube/rules/workload-kinds.ts";
+import { placeholdersOf } from "../scenario/compile/wait-subjects.ts";
 import {
   classifyFailure,
   classifyInScenario,
   type EnclosingPlace,
   enclosingPlaces,
-} from "../scenario/failure-classes.js";
-import { getsHelp, settlingUs, withoutRunbooks } from "./settling.js";
-import { type SimplificationFacts, simplificationFactsOf } from "./simplification-facts.js";
-import { type RunbookTimes, runbookTimesIn } from "./slow-runbooks.js";
-import type { MachinesTried } from "./types.js";
-import { type UnfencedReturn, unfencedReturnsIn } from "./unfenced-returns.js";
-import { type WayBackFacts, waysBackIn } from "./way-back.js";
+} from "../scenario/failure-classes.ts";
+import { getsHelp, settlingUs, withoutRunbooks } from "./settling.ts";
+import { type SimplificationFacts, simplificationFactsOf } from "./simplification-facts.ts";
+import { type RunbookTimes, runbookTimesIn } from "./slow-runbooks.ts";
+import type { MachinesTried } from "./types.ts";
+import { type UnfencedReturn, unfencedReturnsIn } from "./unfenced-returns.ts";
+import { type WayBackFacts, waysBackIn } from "./way-back.ts";
 
 export interface TrialFacts {
   readonly horizonUs: Micros;

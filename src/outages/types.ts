@@ -6,14 +6,14 @@
  * makes them a {@link RecoveryRow} and a {@link FailureOutcome}.
  */
 
-import type { FailureKindName } from "../base/failures/failure-kinds.js";
-import type { FailureClass } from "../base/failures/failure-selectors.js";
-import type { CauseName } from "../base/metrics/conditions.js";
-import type { DamageFacts } from "../base/metrics/damage-facts.js";
-import type { OutageEnd } from "../base/metrics/outage-ends.js";
-import type { BusyWorkload, Certainty } from "../base/metrics/replication.js";
-import type { Survivors } from "./survivor-types.js";
-import type { CarriedLoad, RecoveryTimeline } from "./timeline-types.js";
+import type { FailureKindName } from "../base/failures/failure-kinds.ts";
+import type { FailureClass } from "../base/failures/failure-selectors.ts";
+import type { CauseName } from "../base/metrics/conditions.ts";
+import type { DamageFacts } from "../base/metrics/damage-facts.ts";
+import type { OutageEnd } from "../base/metrics/outage-ends.ts";
+import type { BusyWorkload, Certainty } from "../base/metrics/replication.ts";
+import type { Survivors } from "./survivor-types.ts";
+import type { CarriedLoad, RecoveryTimeline } from "./timeline-types.ts";
 
 /** A value that was measured in the worst run, with the number of that run. */
 export interface Measured {

@@ -8,20 +8,20 @@
  * 40m has not tried that step. Without `for`, the same run is complete.
  */
 
-import { hasTrait } from "../base/failures/failure-kinds.js";
-import { failureNameOf } from "../base/failures/occurrence-names.js";
-import { type InjectedFailure, isOfStep } from "../base/metrics/replication.js";
-import type { RunbookRun } from "../base/metrics/runbooks.js";
-import { isStep } from "../base/step-kinds.js";
-import { MINUTE, type Micros } from "../base/units/time.js";
-import { centresOf, nodesOf } from "../cluster/failures/failure-targets.js";
-import { lastRepairUs } from "../cluster/failures/failure-times.js";
-import { awaitsRepair } from "../cluster/manual-actions/open-recoveries.js";
-import { type FailureModel, statedDuration } from "../cluster/model/failures.js";
-import type { ActorModel, ActorStep } from "../cluster/model/manual-actions.js";
-import type { Model } from "../cluster/model/model.js";
-import type { OutageRun } from "./recovery-time.js";
-import type { TrialFacts } from "./trial-facts.js";
+import { hasTrait } from "../base/failures/failure-kinds.ts";
+import { failureNameOf } from "../base/failures/occurrence-names.ts";
+import { type InjectedFailure, isOfStep } from "../base/metrics/replication.ts";
+import type { RunbookRun } from "../base/metrics/runbooks.ts";
+import { isStep } from "../base/step-kinds.ts";
+import { MINUTE, type Micros } from "../base/units/time.ts";
+import { centresOf, nodesOf } from "../cluster/failures/failure-targets.ts";
+import { lastRepairUs } from "../cluster/failures/failure-times.ts";
+import { awaitsRepair } from "../cluster/manual-actions/open-recoveries.ts";
+import { type FailureModel, statedDuration } from "../cluster/model/failures.ts";
+import type { ActorModel, ActorStep } from "../cluster/model/manual-actions.ts";
+import type { Model } from "../cluster/model/model.ts";
+import type { OutageRun } from "./recovery-time.ts";
+import type { TrialFacts } from "./trial-facts.ts";
 
 /** A runbook whose further steps can wait for the repair of a failure. It is plain data, which a shard stores. */
 export interface WayBackFacts {

@@ -2,11 +2,11 @@
  * The expected downtime per year: the mean downtime of one occurrence of each failure (failure-cost.ts), multiplied by
  * its rate. The sum assumes that failures do not overlap, and the time for which they do is estimated separately.
  */
-import { present } from "../base/assert.js";
-import { isDown } from "../base/metrics/down.js";
-import type { Certainty, FailureCost, Replication } from "../base/metrics/replication.js";
-import { SECOND, YEAR } from "../base/units/time.js";
-import type { ServiceYear, YearlyAvailability, YearlyDowntime } from "./types.js";
+import { present } from "../base/assert.ts";
+import { isDown } from "../base/metrics/down.ts";
+import type { Certainty, FailureCost, Replication } from "../base/metrics/replication.ts";
+import { SECOND, YEAR } from "../base/units/time.ts";
+import type { ServiceYear, YearlyAvailability, YearlyDowntime } from "./types.ts";
 
 type RunWithCost = Pick<Replication, "failureCost">;
 

@@ -1,10 +1,10 @@
 /** Rehearses the loss of nodes while no time passes: their pods are evicted, and the replacements are scheduled. */
 
-import type { Pod } from "../kube/api/pods.js";
-import { controllerOf } from "../kube/rules/snapshot/controllers.js";
-import type { PlacedPod, PlacementCluster } from "./cluster.js";
-import { Displacement, type ObjectLookup } from "./displacement.js";
-import { pendingPods, schedulePending } from "./schedule.js";
+import type { Pod } from "../kube/api/pods.ts";
+import { controllerOf } from "../kube/rules/snapshot/controllers.ts";
+import type { PlacedPod, PlacementCluster } from "./cluster.ts";
+import { Displacement, type ObjectLookup } from "./displacement.ts";
+import { pendingPods, schedulePending } from "./schedule.ts";
 
 export interface LostAndDrained {
   /** The nodes that lose power. */

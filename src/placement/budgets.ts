@@ -1,17 +1,17 @@
 /** Applies the rules for PodDisruptionBudgets to a snapshot, and follows their status as pods are evicted and replaced. */
 
-import { shortLived } from "../base/units/short-lived.js";
-import type { PodDisruptionBudget } from "../kube/api/disruptions.js";
-import { intOrPercentText } from "../kube/api/int-or-percent.js";
-import type { KubernetesObject } from "../kube/api/objects.js";
-import type { Pod } from "../kube/api/pods.js";
-import { compileLabelSelector } from "../kube/api/selectors.js";
-import { type BudgetStatus, budgetStatus } from "../kube/rules/disruption-budgets.js";
-import { type EvictionBudget, evictionVerdict } from "../kube/rules/eviction.js";
-import { controllerKeyOf, controllerOf, keyOf, objectKey } from "../kube/rules/snapshot/controllers.js";
-import { isHealthy } from "../kube/rules/snapshot/present-state.js";
-import { isScalable, managedBy, workloadKindOf } from "../kube/rules/workload-kinds.js";
-import { hasEnded } from "./cluster.js";
+import { shortLived } from "../base/units/short-lived.ts";
+import type { PodDisruptionBudget } from "../kube/api/disruptions.ts";
+import { intOrPercentText } from "../kube/api/int-or-percent.ts";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import type { Pod } from "../kube/api/pods.ts";
+import { compileLabelSelector } from "../kube/api/selectors.ts";
+import { type BudgetStatus, budgetStatus } from "../kube/rules/disruption-budgets.ts";
+import { type EvictionBudget, evictionVerdict } from "../kube/rules/eviction.ts";
+import { controllerKeyOf, controllerOf, keyOf, objectKey } from "../kube/rules/snapshot/controllers.ts";
+import { isHealthy } from "../kube/rules/snapshot/present-state.ts";
+import { isScalable, managedBy, workloadKindOf } from "../kube/rules/workload-kinds.ts";
+import { hasEnded } from "./cluster.ts";
 
 export class Budgets {
   readonly #budgets: readonly TrackedBudget[];

@@ -3,34 +3,34 @@
  * scheduler cache, and has one scheduling framework for each scheduler profile.
  */
 
-import { assert, present } from "../base/assert.js";
-import { RandomStreams } from "../engine/random.js";
-import type { PodDisruptionBudget, PriorityClass } from "../kube/api/disruptions.js";
-import type { Node } from "../kube/api/nodes.js";
-import type { KubernetesObject } from "../kube/api/objects.js";
-import { isTerminal, type Pod } from "../kube/api/pods.js";
-import { compileLabelSelector, isEmptySelector } from "../kube/api/selectors.js";
-import type { PersistentVolume } from "../kube/api/storage.js";
-import { userOf } from "../kube/api/workloads.js";
-import { DeviceCatalog } from "../policies/devices/catalog.js";
-import type { DeviceState } from "../policies/devices/device-state.js";
-import { SchedulerCache } from "../policies/framework/cache.js";
-import { SchedulingFramework } from "../policies/framework/framework.js";
-import { Gangs } from "../policies/framework/gangs.js";
-import { JobTable } from "../policies/framework/job-table.js";
-import { type CompiledNode, compileNode } from "../policies/framework/node.js";
-import { Nominator } from "../policies/framework/nominator.js";
-import type { Plugin, PluginFactory } from "../policies/framework/plugin.js";
-import type { PodInfo } from "../policies/framework/pod-info.js";
-import type { DisruptionBudget } from "../policies/framework/post-filter.js";
-import type { ProfileSpec } from "../policies/framework/profile-spec.js";
-import { isExtendedResource, ResourceTable } from "../policies/framework/resources.js";
-import { ensureClaims, VolumeTable } from "../policies/framework/volumes.js";
-import { bindImmediateClaims, bindPodVolumes } from "../policies/kubernetes/volume-controller.js";
-import { bySchedulerName, profileFor } from "../policies/profiles.js";
-import { registryWith } from "../policies/registry.js";
-import { KubeletAdmission } from "./kubelet-admission.js";
-import { ShapesByContent } from "./shapes.js";
+import { assert, present } from "../base/assert.ts";
+import { RandomStreams } from "../engine/random.ts";
+import type { PodDisruptionBudget, PriorityClass } from "../kube/api/disruptions.ts";
+import type { Node } from "../kube/api/nodes.ts";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import { isTerminal, type Pod } from "../kube/api/pods.ts";
+import { compileLabelSelector, isEmptySelector } from "../kube/api/selectors.ts";
+import type { PersistentVolume } from "../kube/api/storage.ts";
+import { userOf } from "../kube/api/workloads.ts";
+import { DeviceCatalog } from "../policies/devices/catalog.ts";
+import type { DeviceState } from "../policies/devices/device-state.ts";
+import { SchedulerCache } from "../policies/framework/cache.ts";
+import { SchedulingFramework } from "../policies/framework/framework.ts";
+import { Gangs } from "../policies/framework/gangs.ts";
+import { JobTable } from "../policies/framework/job-table.ts";
+import { type CompiledNode, compileNode } from "../policies/framework/node.ts";
+import { Nominator } from "../policies/framework/nominator.ts";
+import type { Plugin, PluginFactory } from "../policies/framework/plugin.ts";
+import type { PodInfo } from "../policies/framework/pod-info.ts";
+import type { DisruptionBudget } from "../policies/framework/post-filter.ts";
+import type { ProfileSpec } from "../policies/framework/profile-spec.ts";
+import { isExtendedResource, ResourceTable } from "../policies/framework/resources.ts";
+import { ensureClaims, VolumeTable } from "../policies/framework/volumes.ts";
+import { bindImmediateClaims, bindPodVolumes } from "../policies/kubernetes/volume-controller.ts";
+import { bySchedulerName, profileFor } from "../policies/profiles.ts";
+import { registryWith } from "../policies/registry.ts";
+import { KubeletAdmission } from "./kubelet-admission.ts";
+import { ShapesByContent } from "./shapes.ts";
 
 export interface ClusterOptions {
   readonly profiles: readonly ProfileSpec[];

@@ -6,16 +6,16 @@
  * others are. A pod with a rule that depends on other pods or on volumes gets no such proof.
  */
 
-import { sumOf } from "../base/units/lists.js";
-import { untoleratedTaints } from "../kube/api/tolerations.js";
-import { targetNodeOf } from "../kube/rules/daemon-pods.js";
-import type { PodShape } from "../policies/framework/pod-info.js";
-import type { ProfileSpec } from "../policies/framework/profile-spec.js";
-import { EPHEMERAL_STORAGE } from "../policies/framework/resource-ids.js";
-import { defaultProfile } from "../policies/profiles.js";
-import type { LostAndDrained } from "./after-loss.js";
-import type { PlacedPod, PlacementCluster } from "./cluster.js";
-import { isDaemonPod } from "./nodes.js";
+import { sumOf } from "../base/units/lists.ts";
+import { untoleratedTaints } from "../kube/api/tolerations.ts";
+import { targetNodeOf } from "../kube/rules/daemon-pods.ts";
+import type { PodShape } from "../policies/framework/pod-info.ts";
+import type { ProfileSpec } from "../policies/framework/profile-spec.ts";
+import { EPHEMERAL_STORAGE } from "../policies/framework/resource-ids.ts";
+import { defaultProfile } from "../policies/profiles.ts";
+import type { LostAndDrained } from "./after-loss.ts";
+import type { PlacedPod, PlacementCluster } from "./cluster.ts";
+import { isDaemonPod } from "./nodes.ts";
 
 /** In place of the names of the drained nodes, it can have their number. The proof then holds for any of them. */
 export interface CountedLoss extends Pick<LostAndDrained, "nodes" | "drained"> {

@@ -1,15 +1,15 @@
 /** What Kubernetes does to the pods of a node that fails or is drained, in a cluster in which no time passes. */
-import type { Node } from "../kube/api/nodes.js";
-import type { KubernetesObject } from "../kube/api/objects.js";
-import type { Pod } from "../kube/api/pods.js";
-import type { Taint } from "../kube/api/tolerations.js";
-import { TAINT_UNREACHABLE, TAINT_UNSCHEDULABLE } from "../kube/api/well-known.js";
-import { controllerOf, objectKey } from "../kube/rules/snapshot/controllers.js";
-import { unreachableToleratedUs } from "../kube/rules/taint-eviction.js";
-import { managedBy, workloadKindOf } from "../kube/rules/workload-kinds.js";
-import { Budgets } from "./budgets.js";
-import { hasEnded, podKey } from "./cluster.js";
-import { isDrained, isTiedToNode } from "./nodes.js";
+import type { Node } from "../kube/api/nodes.ts";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import type { Pod } from "../kube/api/pods.ts";
+import type { Taint } from "../kube/api/tolerations.ts";
+import { TAINT_UNREACHABLE, TAINT_UNSCHEDULABLE } from "../kube/api/well-known.ts";
+import { controllerOf, objectKey } from "../kube/rules/snapshot/controllers.ts";
+import { unreachableToleratedUs } from "../kube/rules/taint-eviction.ts";
+import { managedBy, workloadKindOf } from "../kube/rules/workload-kinds.ts";
+import { Budgets } from "./budgets.ts";
+import { hasEnded, podKey } from "./cluster.ts";
+import { isDrained, isTiedToNode } from "./nodes.ts";
 
 /** A list of objects, or a `PlacementCluster`. Pods are named as `namespace/name`. */
 export interface EditableCluster {

@@ -3,26 +3,26 @@
  * simulation, no time passes: all pods appear at once, including those of an OrderedReady StatefulSet.
  */
 
-import type { Labels, ObjectMeta } from "../kube/api/metadata.js";
-import type { Node } from "../kube/api/nodes.js";
-import type { KubernetesObject } from "../kube/api/objects.js";
-import type { Pod, PodTemplate } from "../kube/api/pods.js";
-import { LABEL_POD_TEMPLATE_HASH } from "../kube/api/well-known.js";
-import type { ReplicaSet, WorkloadObject } from "../kube/api/workloads.js";
+import type { Labels, ObjectMeta } from "../kube/api/metadata.ts";
+import type { Node } from "../kube/api/nodes.ts";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import type { Pod, PodTemplate } from "../kube/api/pods.ts";
+import { LABEL_POD_TEMPLATE_HASH } from "../kube/api/well-known.ts";
+import type { ReplicaSet, WorkloadObject } from "../kube/api/workloads.ts";
 import {
   daemonEligibility,
   daemonPodTemplate,
   pinnedToNode,
   targetNodeOf,
-} from "../kube/rules/daemon-pods.js";
+} from "../kube/rules/daemon-pods.ts";
 import {
   desiredJobPods,
   jobPodTemplate,
   jobProgress,
   statefulPodLabels,
   statefulPodName,
-} from "../kube/rules/desired-pods.js";
-import { controllerKeyOf, objectKey } from "../kube/rules/snapshot/controllers.js";
+} from "../kube/rules/desired-pods.ts";
+import { controllerKeyOf, objectKey } from "../kube/rules/snapshot/controllers.ts";
 import {
   isScalable,
   type ManagedBy,
@@ -30,9 +30,9 @@ import {
   WORKLOAD_KINDS,
   withController,
   withSize,
-} from "../kube/rules/workload-kinds.js";
-import { compileRequiredNodeAffinity } from "../policies/framework/node-selector.js";
-import { hasEnded, podKey } from "./cluster.js";
+} from "../kube/rules/workload-kinds.ts";
+import { compileRequiredNodeAffinity } from "../policies/framework/node-selector.ts";
+import { hasEnded, podKey } from "./cluster.ts";
 
 /**
  * The existing pods and ReplicaSets, indexed by owner, so that a workload gets only the pods that it lacks.

@@ -6,30 +6,30 @@
  * Device claims, sysctls and `supplementalGroupsPolicy` are skipped, and a critical pod evicts by priority instead of
  * QoS class.
  */
-import { podLevelReason } from "../base/metrics/pending-reasons.js";
-import type { Node } from "../kube/api/nodes.js";
-import type { Pod } from "../kube/api/pods.js";
-import { qosClassOf } from "../kube/api/qos.js";
-import { isTolerated } from "../kube/api/tolerations.js";
-import { CRITICAL_PRIORITY, LABEL_OS, NODE_PRESSURE_TAINTS } from "../kube/api/well-known.js";
-import { ASSUMED_PROVISIONER } from "../kube/read/storage.js";
-import { DEFAULT_NODE_RESOURCES_FIT_ARGS } from "../policies/args.js";
-import type { SchedulerCache } from "../policies/framework/cache.js";
+import { podLevelReason } from "../base/metrics/pending-reasons.ts";
+import type { Node } from "../kube/api/nodes.ts";
+import type { Pod } from "../kube/api/pods.ts";
+import { qosClassOf } from "../kube/api/qos.ts";
+import { isTolerated } from "../kube/api/tolerations.ts";
+import { CRITICAL_PRIORITY, LABEL_OS, NODE_PRESSURE_TAINTS } from "../kube/api/well-known.ts";
+import { ASSUMED_PROVISIONER } from "../kube/read/storage.ts";
+import { DEFAULT_NODE_RESOURCES_FIT_ARGS } from "../policies/args.ts";
+import type { SchedulerCache } from "../policies/framework/cache.ts";
 import {
   type Decision,
   isLackOfResources,
   type Rejection,
   unresolvable,
-} from "../policies/framework/decision.js";
-import { type FrameworkContext, SchedulingFramework } from "../policies/framework/framework.js";
-import { Nominator } from "../policies/framework/nominator.js";
-import type { PluginFactory } from "../policies/framework/plugin.js";
-import type { PodInfo } from "../policies/framework/pod-info.js";
-import type { ProfileSpec } from "../policies/framework/profile-spec.js";
-import { claimNameOf } from "../policies/framework/volumes.js";
-import { defaultProfile } from "../policies/profiles.js";
-import { registryWith } from "../policies/registry.js";
-import { isNodeDown } from "./nodes.js";
+} from "../policies/framework/decision.ts";
+import { type FrameworkContext, SchedulingFramework } from "../policies/framework/framework.ts";
+import { Nominator } from "../policies/framework/nominator.ts";
+import type { PluginFactory } from "../policies/framework/plugin.ts";
+import type { PodInfo } from "../policies/framework/pod-info.ts";
+import type { ProfileSpec } from "../policies/framework/profile-spec.ts";
+import { claimNameOf } from "../policies/framework/volumes.ts";
+import { defaultProfile } from "../policies/profiles.ts";
+import { registryWith } from "../policies/registry.ts";
+import { isNodeDown } from "./nodes.ts";
 
 /** The kubelet does not run the last two filters, but a pod that fails them cannot mount its volumes. */
 const FILTERS = [

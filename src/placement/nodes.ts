@@ -1,20 +1,20 @@
 /** Helpers for copying nodes with their DaemonSet pods, and for classifying nodes and pods. */
 
-import { type Labels, newMetadata } from "../kube/api/metadata.js";
-import type { Node } from "../kube/api/nodes.js";
-import { isMirrorPod, type Pod } from "../kube/api/pods.js";
-import type { Taint } from "../kube/api/tolerations.js";
+import { type Labels, newMetadata } from "../kube/api/metadata.ts";
+import type { Node } from "../kube/api/nodes.ts";
+import { isMirrorPod, type Pod } from "../kube/api/pods.ts";
+import type { Taint } from "../kube/api/tolerations.ts";
 import {
   NODE_TAINT_PREFIX,
   TAINT_NOT_READY,
   TAINT_OUT_OF_SERVICE,
   TAINT_UNREACHABLE,
-} from "../kube/api/well-known.js";
-import { pinnedToNode } from "../kube/rules/daemon-pods.js";
-import { isEvictedByDrain } from "../kube/rules/eviction.js";
-import { controllerOf } from "../kube/rules/snapshot/controllers.js";
-import { workloadKindOf } from "../kube/rules/workload-kinds.js";
-import { LABEL_HOSTNAME } from "../topology/topology.js";
+} from "../kube/api/well-known.ts";
+import { pinnedToNode } from "../kube/rules/daemon-pods.ts";
+import { isEvictedByDrain } from "../kube/rules/eviction.ts";
+import { controllerOf } from "../kube/rules/snapshot/controllers.ts";
+import { workloadKindOf } from "../kube/rules/workload-kinds.ts";
+import { LABEL_HOSTNAME } from "../topology/topology.ts";
 
 /**
  * Returns a Ready, uncordoned copy of a node under another name. It has the same labels (except the

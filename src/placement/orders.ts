@@ -2,9 +2,9 @@
  * Pods are created and replaced in no fixed order, and with pods of different sizes the order decides whether all fit.
  * Plans and the challenge of placements try the same hard orders.
  */
-import { type RandomStream, shuffled } from "../engine/random.js";
-import type { PlacedPod, PlacementCluster } from "./cluster.js";
-import { pendingPods } from "./schedule.js";
+import { type RandomStream, shuffled } from "../engine/random.ts";
+import type { PlacedPod, PlacementCluster } from "./cluster.ts";
+import { pendingPods } from "./schedule.ts";
 
 export type Sorting = (pods: readonly PlacedPod[]) => PlacedPod[];
 

@@ -1,10 +1,10 @@
 /** The nodeName of an existing pod binds its replacement only if it comes from the controller's template. */
-import type { KubernetesObject } from "../kube/api/objects.js";
-import type { Pod } from "../kube/api/pods.js";
-import type { WorkloadObject } from "../kube/api/workloads.js";
-import { controllerKeyOf, keyOf, missingControllers } from "../kube/rules/snapshot/controllers.js";
-import { isWorkload, managedBy } from "../kube/rules/workload-kinds.js";
-import { isDaemonPod } from "./nodes.js";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import type { Pod } from "../kube/api/pods.ts";
+import type { WorkloadObject } from "../kube/api/workloads.ts";
+import { controllerKeyOf, keyOf, missingControllers } from "../kube/rules/snapshot/controllers.ts";
+import { isWorkload, managedBy } from "../kube/rules/workload-kinds.ts";
+import { isDaemonPod } from "./nodes.ts";
 
 /** Returns the pods whose `requestedNode` changes, with the new value. `applied` are the new ones among the objects. */
 export function repinnedPods(

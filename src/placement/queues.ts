@@ -1,13 +1,13 @@
 /** Runs Kueue's admission on a snapshot. No time passes: the pods of a preempted Job stop at once. */
-import { hasKueue, type PodSetAssignment } from "../kube/api/kueue.js";
-import type { KubernetesObject } from "../kube/api/objects.js";
-import type { Job } from "../kube/api/workloads.js";
-import { type WaitReason, whyWaiting } from "../policies/kueue/explain.js";
-import { addInitialWorkloads } from "../policies/kueue/initial-workloads.js";
-import { admittedCompletions, KueueJobs } from "../policies/kueue/jobs.js";
-import { Kueue } from "../policies/kueue/kueue.js";
-import { settle } from "../policies/kueue/settle.js";
-import type { Workload } from "../policies/kueue/types.js";
+import { hasKueue, type PodSetAssignment } from "../kube/api/kueue.ts";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import type { Job } from "../kube/api/workloads.ts";
+import { type WaitReason, whyWaiting } from "../policies/kueue/explain.ts";
+import { addInitialWorkloads } from "../policies/kueue/initial-workloads.ts";
+import { admittedCompletions, KueueJobs } from "../policies/kueue/jobs.ts";
+import { Kueue } from "../policies/kueue/kueue.ts";
+import { settle } from "../policies/kueue/settle.ts";
+import type { Workload } from "../policies/kueue/types.ts";
 
 /** A Job or Workload that waited for quota or lost it. Those that keep their quota are not listed. */
 export interface QueuedWorkload extends WaitReason {

@@ -2,10 +2,10 @@
  * Schedules the Pending pods of a snapshot to which changes have been applied. Node drains proceed in rounds:
  * once a replacement pod is scheduled, its PodDisruptionBudget may allow the next eviction.
  */
-import type { PlacementCluster } from "./cluster.js";
-import { type DisplacedPods, Displacement } from "./displacement.js";
-import { type Placement, type ScheduleResult, schedulePending } from "./schedule.js";
-import type { ChangedSnapshot } from "./what-if.js";
+import type { PlacementCluster } from "./cluster.ts";
+import { type DisplacedPods, Displacement } from "./displacement.ts";
+import { type Placement, type ScheduleResult, schedulePending } from "./schedule.ts";
+import type { ChangedSnapshot } from "./what-if.ts";
 
 /** `moved` includes the later rounds of a drain, so `held` has the pods that kubectl drain would retry forever. */
 export type ScheduledChanges = ScheduleResult & Pick<DisplacedPods, "moved" | "held">;

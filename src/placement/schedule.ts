@@ -1,13 +1,13 @@
 /** Schedules all Pending pods of a static cluster one at a time, as a single scheduler would. */
 
-import { NO_REASONS, type PendingReasons, podLevelReason } from "../base/metrics/pending-reasons.js";
-import { pendingReasonsOf } from "../policies/framework/failure.js";
-import type { SchedulingFramework } from "../policies/framework/framework.js";
-import { isGangMember } from "../policies/framework/gangs.js";
-import type { QueuedPod } from "../policies/framework/plugin.js";
-import type { PodInfo } from "../policies/framework/pod-info.js";
-import { createdUsOf, keyOfInfo, type PlacedPod, type PlacementCluster } from "./cluster.js";
-import { recreated } from "./displacement.js";
+import { NO_REASONS, type PendingReasons, podLevelReason } from "../base/metrics/pending-reasons.ts";
+import { pendingReasonsOf } from "../policies/framework/failure.ts";
+import type { SchedulingFramework } from "../policies/framework/framework.ts";
+import { isGangMember } from "../policies/framework/gangs.ts";
+import type { QueuedPod } from "../policies/framework/plugin.ts";
+import type { PodInfo } from "../policies/framework/pod-info.ts";
+import { createdUsOf, keyOfInfo, type PlacedPod, type PlacementCluster } from "./cluster.ts";
+import { recreated } from "./displacement.ts";
 
 interface PendingOutcome {
   readonly kind: "pending";

@@ -4,16 +4,16 @@
  * share one shape.
  */
 
-import type { Container } from "../kube/api/containers.js";
-import type { LabelSelector, ObjectMeta, ResourceList } from "../kube/api/metadata.js";
-import type { KubernetesObject } from "../kube/api/objects.js";
-import { countedSpec, type Pod, type PodSpec } from "../kube/api/pods.js";
-import { compileLabelSelector, compileMatchLabels } from "../kube/api/selectors.js";
-import { controllerKeyOf } from "../kube/rules/snapshot/controllers.js";
-import { managedBy } from "../kube/rules/workload-kinds.js";
-import type { LabelPredicate, PodShape } from "../policies/framework/pod-info.js";
-import { PodShapes } from "../policies/framework/pod-shapes.js";
-import type { ResourceTable } from "../policies/framework/resources.js";
+import type { Container } from "../kube/api/containers.ts";
+import type { LabelSelector, ObjectMeta, ResourceList } from "../kube/api/metadata.ts";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import { countedSpec, type Pod, type PodSpec } from "../kube/api/pods.ts";
+import { compileLabelSelector, compileMatchLabels } from "../kube/api/selectors.ts";
+import { controllerKeyOf } from "../kube/rules/snapshot/controllers.ts";
+import { managedBy } from "../kube/rules/workload-kinds.ts";
+import type { LabelPredicate, PodShape } from "../policies/framework/pod-info.ts";
+import { PodShapes } from "../policies/framework/pod-shapes.ts";
+import type { ResourceTable } from "../policies/framework/resources.ts";
 
 export class ShapesByContent {
   readonly #compiler: PodShapes;

@@ -5,10 +5,10 @@
  * The scheduler's plugins keep their state from one loss to the next. If they break ties at random, or search only a
  * part of a large cluster, a pod can therefore get another node than in `afterLoss`.
  */
-import { afterLoss, displace, type LostAndDrained, type PodOrder } from "./after-loss.js";
-import type { PlacedPod, PlacementCluster } from "./cluster.js";
-import { isTiedToNode } from "./nodes.js";
-import { pendingPods, schedulePending } from "./schedule.js";
+import { afterLoss, displace, type LostAndDrained, type PodOrder } from "./after-loss.ts";
+import type { PlacedPod, PlacementCluster } from "./cluster.ts";
+import { isTiedToNode } from "./nodes.ts";
+import { pendingPods, schedulePending } from "./schedule.ts";
 
 /** The pods as they were before the loss. A preempted pod whose replacement finds no node is in both lists. */
 export interface LossOutcome {

@@ -1,31 +1,31 @@
 /** Applies changes to a snapshot: adding nodes, losing zones, draining nodes and applying manifests. */
 
-import { closestOf } from "../base/spelling.js";
-import { counted } from "../base/text-table.js";
-import { listText } from "../base/words.js";
-import { withClaimsReleased } from "../kube/api/devices.js";
-import type { Node } from "../kube/api/nodes.js";
-import type { KubernetesObject } from "../kube/api/objects.js";
-import { beforeKubeletAdmission, type Pod } from "../kube/api/pods.js";
-import { newlyInjected, withMeshProxies } from "../kube/read/mesh-proxies.js";
-import type { Problems } from "../kube/read/problems.js";
-import { placeOf } from "../kube/read/snapshot.js";
-import { ADMISSION_INPUT_KINDS, admitObjects, DEFAULT_ADMISSION } from "../kube/rules/admission.js";
-import { targetNodeOf } from "../kube/rules/daemon-pods.js";
-import { Quotas } from "../kube/rules/quotas.js";
-import { controllerKeyOf, keyOf } from "../kube/rules/snapshot/controllers.js";
-import { withPodAdditions, workloadsWithAdditions } from "../kube/rules/snapshot/pod-additions.js";
-import { storageAssumptions } from "../kube/rules/storage-assumptions.js";
-import { isWorkload } from "../kube/rules/workload-kinds.js";
-import { sliceForNode } from "../policies/devices/pools.js";
-import { incompleteKueueWarnings } from "../policies/kueue/warnings.js";
-import { Budgets } from "./budgets.js";
-import { hasEnded, podKey, releasedVolume, VOLUME_KINDS } from "./cluster.js";
-import { type DisplacedPods, Displacement, type EditableCluster } from "./displacement.js";
-import { Existing, expandWorkload } from "./expand.js";
-import { daemonPodsFor, isDaemonPod, isTiedToNode, nodeLike } from "./nodes.js";
-import { repinnedPods } from "./pins.js";
-import { admitWorkloads, type QueuedWorkload } from "./queues.js";
+import { closestOf } from "../base/spelling.ts";
+import { counted } from "../base/text-table.ts";
+import { listText } from "../base/words.ts";
+import { withClaimsReleased } from "../kube/api/devices.ts";
+import type { Node } from "../kube/api/nodes.ts";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import { beforeKubeletAdmission, type Pod } from "../kube/api/pods.ts";
+import { newlyInjected, withMeshProxies } from "../kube/read/mesh-proxies.ts";
+import type { Problems } from "../kube/read/problems.ts";
+import { placeOf } from "../kube/read/snapshot.ts";
+import { ADMISSION_INPUT_KINDS, admitObjects, DEFAULT_ADMISSION } from "../kube/rules/admission.ts";
+import { targetNodeOf } from "../kube/rules/daemon-pods.ts";
+import { Quotas } from "../kube/rules/quotas.ts";
+import { controllerKeyOf, keyOf } from "../kube/rules/snapshot/controllers.ts";
+import { withPodAdditions, workloadsWithAdditions } from "../kube/rules/snapshot/pod-additions.ts";
+import { storageAssumptions } from "../kube/rules/storage-assumptions.ts";
+import { isWorkload } from "../kube/rules/workload-kinds.ts";
+import { sliceForNode } from "../policies/devices/pools.ts";
+import { incompleteKueueWarnings } from "../policies/kueue/warnings.ts";
+import { Budgets } from "./budgets.ts";
+import { hasEnded, podKey, releasedVolume, VOLUME_KINDS } from "./cluster.ts";
+import { type DisplacedPods, Displacement, type EditableCluster } from "./displacement.ts";
+import { Existing, expandWorkload } from "./expand.ts";
+import { daemonPodsFor, isDaemonPod, isTiedToNode, nodeLike } from "./nodes.ts";
+import { repinnedPods } from "./pins.ts";
+import { admitWorkloads, type QueuedWorkload } from "./queues.ts";
 
 export interface SnapshotChanges {
   /**

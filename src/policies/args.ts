@@ -3,7 +3,7 @@
  * v1.34). The KubeSchedulerConfiguration reader validates the arguments and fills in defaults. A plugin that
  * is created without arguments uses the defaults below.
  */
-import type { NodeAffinity, TopologySpreadConstraint } from "../kube/api/affinity.js";
+import type { NodeAffinity, TopologySpreadConstraint } from "../kube/api/affinity.ts";
 
 /** A resource and its weight in a score. Weights are integers from 1 to 100. */
 export interface ResourceSpec {

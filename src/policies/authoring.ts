@@ -2,18 +2,18 @@
  * Everything that a policy file may import from "seatrial". The package's entry point re-exports all of it.
  */
 
-export type { PolicyJob, PolicyJobs } from "./framework/jobs.js";
-export type { DependsOn, Normalizer, PluginContext, PluginFactory } from "./framework/plugin.js";
-export { MAX_NODE_SCORE } from "./framework/plugin.js";
-export type { PodInfo, PodShape } from "./framework/pod-info.js";
-export { podNumber } from "./framework/pod-number.js";
-export { CPU, EPHEMERAL_STORAGE, MEMORY } from "./framework/resource-ids.js";
-export type { NodeInfo, SchedulerView } from "./framework/view.js";
-export type { Estimate, Reservation } from "./job-helpers.js";
-export { oncePerPass, requestedTime, reservationsAhead, sparePods } from "./job-helpers.js";
-export type { PolicyContext, PolicyDefinition, PolicyRules } from "./policy.js";
-export { definePolicy } from "./policy.js";
-export { backfilling } from "./research/easy-backfill.js";
-export { strictOrder } from "./research/fcfs.js";
-export type { TypicalPod } from "./research/gpu-cards/fragmentation.js";
-export { demandTimesFree, freeFractionAfter, freeFractionOf } from "./view-helpers.js";
+export type { PolicyJob, PolicyJobs } from "./framework/jobs.ts";
+export type { DependsOn, Normalizer, PluginContext, PluginFactory } from "./framework/plugin.ts";
+export { MAX_NODE_SCORE } from "./framework/plugin.ts";
+export type { PodInfo, PodShape } from "./framework/pod-info.ts";
+export { podNumber } from "./framework/pod-number.ts";
+export { CPU, EPHEMERAL_STORAGE, MEMORY } from "./framework/resource-ids.ts";
+export type { NodeInfo, SchedulerView } from "./framework/view.ts";
+export type { Estimate, Reservation } from "./job-helpers.ts";
+export { oncePerPass, requestedTime, reservationsAhead, sparePods } from "./job-helpers.ts";
+export type { PolicyContext, PolicyDefinition, PolicyRules } from "./policy.ts";
+export { definePolicy } from "./policy.ts";
+export { backfilling } from "./research/easy-backfill.ts";
+export { strictOrder } from "./research/fcfs.ts";
+export type { TypicalPod } from "./research/gpu-cards/fragmentation.ts";
+export { demandTimesFree, freeFractionAfter, freeFractionOf } from "./view-helpers.ts";

@@ -1,9 +1,9 @@
 /** Predictions about jobs, for policies that reserve capacity. They count requests and single GPUs, and no other constraint. */
-import { leastFreeCards, take } from "./framework/gpu-cards.js";
-import type { PolicyJob } from "./framework/jobs.js";
-import type { PodInfo } from "./framework/pod-info.js";
-import type { SchedulerView } from "./framework/view.js";
-import type { PolicyContext } from "./policy.js";
+import { leastFreeCards, take } from "./framework/gpu-cards.ts";
+import type { PolicyJob } from "./framework/jobs.ts";
+import type { PodInfo } from "./framework/pod-info.ts";
+import type { SchedulerView } from "./framework/view.ts";
+import type { PolicyContext } from "./policy.ts";
 
 /** The run time that a policy assumes for a job, in µs. */
 export type Estimate = (job: PolicyJob) => number;

@@ -6,13 +6,13 @@
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { extname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { FILE_BYTES_MAX, FILE_LIMIT } from "../base/file-limit.js";
-import { decodeText, isUtf16, REPLACEMENT_CHARACTER, undecodedMessage } from "../base/units/text.js";
-import * as authoring from "./authoring.js";
-import type { PluginFactory } from "./framework/plugin.js";
-import { linesOnStack, withLocatedErrors } from "./located-errors.js";
-import { POLICY_EXTENSIONS, PYTHON_EXTENSION } from "./policy-files.js";
-import { withUnseededWarning } from "./unseeded.js";
+import { FILE_BYTES_MAX, FILE_LIMIT } from "../base/file-limit.ts";
+import { decodeText, isUtf16, REPLACEMENT_CHARACTER, undecodedMessage } from "../base/units/text.ts";
+import * as authoring from "./authoring.ts";
+import type { PluginFactory } from "./framework/plugin.ts";
+import { linesOnStack, withLocatedErrors } from "./located-errors.ts";
+import { POLICY_EXTENSIONS, PYTHON_EXTENSION } from "./policy-files.ts";
+import { withUnseededWarning } from "./unseeded.ts";
 
 /** A policy file cannot be used. The message names the file, the problem and what was expected. */
 export class PolicyFileError extends Error {
@@ -63,7 +63,7 @@ export async function loadPolicy(file: string, command?: readonly string[]): Pro
 }
 
 async function loadProgram(file: string, command: readonly string[] | undefined): Promise<PluginFactory> {
-  const { programPolicy } = await import("./programs/program-policy.js");
+  const { programPolicy } = await import("./programs/program-policy.ts");
   try {
     const policy = withUnseededWarning(programPolicy(file, command), decodeText(readFileSync(file)));
     return withLocatedErrors(policy, { file, stackNames: [], text: "" });

@@ -1,7 +1,7 @@
 /** Makes the errors of a user's policy point at the line in the policy file, instead of at the scheduler that called it. */
-import { PolicyRunError } from "../base/policy-run-error.js";
-import type { JobRules } from "./framework/jobs.js";
-import type { Plugin, PluginFactory } from "./framework/plugin.js";
+import { PolicyRunError } from "../base/policy-run-error.ts";
+import type { JobRules } from "./framework/jobs.ts";
+import type { Plugin, PluginFactory } from "./framework/plugin.ts";
 
 export interface PolicySource {
   /** The path as the user gave it. */

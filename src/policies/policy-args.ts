@@ -1,7 +1,7 @@
 /** The arguments that a policy declares, and the check of the values that a scenario gives for them. */
 
-import { closestOf } from "../base/spelling.js";
-import { listText } from "../base/words.js";
+import { closestOf } from "../base/spelling.ts";
+import { listText } from "../base/words.ts";
 
 export type ArgValue = string | number | boolean | readonly (string | number)[];
 

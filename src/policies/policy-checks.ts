@@ -1,7 +1,7 @@
 /** Checks a policy at run time, because policy files are loaded without a type check. */
-import { closestOf } from "../base/spelling.js";
-import type { DependsOn, Normalizer } from "./framework/plugin.js";
-import { type ArgDeclarations, argProblems, defaultArgs } from "./policy-args.js";
+import { closestOf } from "../base/spelling.ts";
+import type { DependsOn, Normalizer } from "./framework/plugin.ts";
+import { type ArgDeclarations, argProblems, defaultArgs } from "./policy-args.ts";
 
 /** A policy definition is invalid. The message says what was expected. */
 export class PolicyDefinitionError extends Error {

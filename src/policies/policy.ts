@@ -4,16 +4,16 @@
  * scheduler's view, the pod and the node's id.
  */
 
-import { SchedulerCache } from "./framework/cache.js";
-import { type Rejection, resolvable } from "./framework/decision.js";
-import { isValidChoice } from "./framework/gpu-cards.js";
-import { type JobRules, NO_JOBS, type PolicyJobs } from "./framework/jobs.js";
-import type { DependsOn, Normalizer, Plugin, PluginContext, PluginFactory } from "./framework/plugin.js";
-import type { PodInfo } from "./framework/pod-info.js";
-import { ResourceTable } from "./framework/resources.js";
-import type { SchedulerView } from "./framework/view.js";
-import { type ArgDeclarations, type ArgValues, defaultArgs } from "./policy-args.js";
-import { checkArgValues, checkCreatedRules, checkDefinition, RULE_NAMES } from "./policy-checks.js";
+import { SchedulerCache } from "./framework/cache.ts";
+import { type Rejection, resolvable } from "./framework/decision.ts";
+import { isValidChoice } from "./framework/gpu-cards.ts";
+import { type JobRules, NO_JOBS, type PolicyJobs } from "./framework/jobs.ts";
+import type { DependsOn, Normalizer, Plugin, PluginContext, PluginFactory } from "./framework/plugin.ts";
+import type { PodInfo } from "./framework/pod-info.ts";
+import { ResourceTable } from "./framework/resources.ts";
+import type { SchedulerView } from "./framework/view.ts";
+import { type ArgDeclarations, type ArgValues, defaultArgs } from "./policy-args.ts";
+import { checkArgValues, checkCreatedRules, checkDefinition, RULE_NAMES } from "./policy-checks.ts";
 
 /** The functions that a policy may define. Without a `score`, the cluster's own scores apply. */
 export interface PolicyRules extends JobRules {

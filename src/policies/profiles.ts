@@ -1,7 +1,7 @@
-import { VOLCANO_SCHEDULER } from "../kube/api/gangs.js";
-import { DEFAULT_KUBERNETES_VERSION, isAtLeast, type KubernetesVersion } from "../kube/api/version.js";
-import type { ProfileSpec } from "./framework/profile-spec.js";
-import { POLICY_REGISTRY } from "./registry.js";
+import { VOLCANO_SCHEDULER } from "../kube/api/gangs.ts";
+import { DEFAULT_KUBERNETES_VERSION, isAtLeast, type KubernetesVersion } from "../kube/api/version.ts";
+import type { ProfileSpec } from "./framework/profile-spec.ts";
+import { POLICY_REGISTRY } from "./registry.ts";
 
 /** The schedulerName of pods that do not set one. */
 export const DEFAULT_SCHEDULER_NAME = "default-scheduler";

@@ -3,50 +3,50 @@
  * are derived from it.
  */
 
-import { mayReplaceBuiltIn } from "../migration/policy.js";
-import { markBuiltIn } from "./fast/plugin-shortcuts.js";
-import type { PluginFactory } from "./framework/plugin.js";
-import { defaultPreemption } from "./kubernetes/default-preemption.js";
-import { dynamicResources } from "./kubernetes/dynamic-resources.js";
-import { imageLocality } from "./kubernetes/image-locality.js";
-import { interPodAffinity } from "./kubernetes/inter-pod-affinity.js";
-import { nodeAffinity } from "./kubernetes/node-affinity.js";
-import { nodeDeclaredFeatures } from "./kubernetes/node-declared-features.js";
-import { nodeName } from "./kubernetes/node-name.js";
-import { nodePorts } from "./kubernetes/node-ports.js";
-import { nodeResourcesBalancedAllocation } from "./kubernetes/node-resources-balanced-allocation.js";
-import { nodeResourcesFit } from "./kubernetes/node-resources-fit.js";
-import { nodeUnschedulable } from "./kubernetes/node-unschedulable.js";
-import { nodeVolumeLimits } from "./kubernetes/node-volume-limits.js";
-import { podTopologySpread } from "./kubernetes/pod-topology-spread.js";
-import { prioritySort } from "./kubernetes/priority-sort.js";
-import { schedulingGates } from "./kubernetes/scheduling-gates.js";
-import { taintToleration } from "./kubernetes/taint-toleration.js";
-import { volumeBinding } from "./kubernetes/volume-binding.js";
-import { volumeRestrictions } from "./kubernetes/volume-restrictions.js";
-import { volumeZone } from "./kubernetes/volume-zone.js";
-import { bestFit } from "./research/best-fit.js";
-import { coscheduling } from "./research/coscheduling.js";
-import { asQueuePolicy } from "./research/define.js";
-import { dominantResourceFairness } from "./research/dominant-resource-fairness.js";
-import { dotProduct } from "./research/dot-product.js";
-import { easyBackfill } from "./research/easy-backfill.js";
-import { fcfs } from "./research/fcfs.js";
-import { firstFit } from "./research/first-fit.js";
+import { mayReplaceBuiltIn } from "../migration/policy.ts";
+import { markBuiltIn } from "./fast/plugin-shortcuts.ts";
+import type { PluginFactory } from "./framework/plugin.ts";
+import { defaultPreemption } from "./kubernetes/default-preemption.ts";
+import { dynamicResources } from "./kubernetes/dynamic-resources.ts";
+import { imageLocality } from "./kubernetes/image-locality.ts";
+import { interPodAffinity } from "./kubernetes/inter-pod-affinity.ts";
+import { nodeAffinity } from "./kubernetes/node-affinity.ts";
+import { nodeDeclaredFeatures } from "./kubernetes/node-declared-features.ts";
+import { nodeName } from "./kubernetes/node-name.ts";
+import { nodePorts } from "./kubernetes/node-ports.ts";
+import { nodeResourcesBalancedAllocation } from "./kubernetes/node-resources-balanced-allocation.ts";
+import { nodeResourcesFit } from "./kubernetes/node-resources-fit.ts";
+import { nodeUnschedulable } from "./kubernetes/node-unschedulable.ts";
+import { nodeVolumeLimits } from "./kubernetes/node-volume-limits.ts";
+import { podTopologySpread } from "./kubernetes/pod-topology-spread.ts";
+import { prioritySort } from "./kubernetes/priority-sort.ts";
+import { schedulingGates } from "./kubernetes/scheduling-gates.ts";
+import { taintToleration } from "./kubernetes/taint-toleration.ts";
+import { volumeBinding } from "./kubernetes/volume-binding.ts";
+import { volumeRestrictions } from "./kubernetes/volume-restrictions.ts";
+import { volumeZone } from "./kubernetes/volume-zone.ts";
+import { bestFit } from "./research/best-fit.ts";
+import { coscheduling } from "./research/coscheduling.ts";
+import { asQueuePolicy } from "./research/define.ts";
+import { dominantResourceFairness } from "./research/dominant-resource-fairness.ts";
+import { dotProduct } from "./research/dot-product.ts";
+import { easyBackfill } from "./research/easy-backfill.ts";
+import { fcfs } from "./research/fcfs.ts";
+import { firstFit } from "./research/first-fit.ts";
 import {
   fgdBestFit,
   fgdDotProd,
   fgdGpuClustering,
   fgdGpuPacking,
   fgdRandom,
-} from "./research/gpu-cards/baselines.js";
-import { fgd } from "./research/gpu-cards/fgd.js";
-import { powerOfTwo } from "./research/power-of-two.js";
-import { random } from "./research/random.js";
-import { roundRobin } from "./research/round-robin.js";
-import { shortestJobFirst } from "./research/shortest-job-first.js";
-import { targetLoadPacking } from "./research/target-load-packing.js";
-import { worstFit } from "./research/worst-fit.js";
+} from "./research/gpu-cards/baselines.ts";
+import { fgd } from "./research/gpu-cards/fgd.ts";
+import { powerOfTwo } from "./research/power-of-two.ts";
+import { random } from "./research/random.ts";
+import { roundRobin } from "./research/round-robin.ts";
+import { shortestJobFirst } from "./research/shortest-job-first.ts";
+import { targetLoadPacking } from "./research/target-load-packing.ts";
+import { worstFit } from "./research/worst-fit.ts";
 
 /** kube-scheduler's plugins in MultiPoint order, followed by the policies for comparison. */
 export const POLICY_REGISTRY: readonly PluginFactory[] = [

@@ -2,7 +2,7 @@
  * Notices a policy file that takes random numbers or the time from outside the simulation. Its results differ from
  * run to run, so they must not be called exact. The check reads only the file's own text.
  */
-import type { PluginFactory } from "./framework/plugin.js";
+import type { PluginFactory } from "./framework/plugin.ts";
 
 const COMMENTS = /\/\*[\s\S]*?\*\/|(?:^|\s)(?:\/\/|# ).*/gm;
 const UNSEEDED = /\b(?:Math\.random|Date\.now|performance\.now|time\.time)(?=\()/;

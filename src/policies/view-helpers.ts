@@ -2,8 +2,8 @@
  * Helpers for policies that express amounts as fractions of a node's allocatable resources. All resources of
  * a node have the same weight.
  */
-import type { PodInfo } from "./framework/pod-info.js";
-import type { SchedulerView } from "./framework/view.js";
+import type { PodInfo } from "./framework/pod-info.ts";
+import type { SchedulerView } from "./framework/view.ts";
 
 /**
  * Returns the fraction of one resource that would be free after placing the pod, from 0 to 1. It is 0 if the

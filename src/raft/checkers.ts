@@ -2,10 +2,10 @@
  * Checks the five safety properties in figure 3 of the Raft paper, and four more on which they depend. The check
  * is incremental: after each event it examines only what changed at the member that handled the event.
  */
-import { AssertionError } from "../base/assert.js";
-import type { LogView } from "./log.js";
-import { majority } from "./quorum.js";
-import { type Entry, type MemberId, NONE, type Role } from "./state.js";
+import { AssertionError } from "../base/assert.ts";
+import type { LogView } from "./log.ts";
+import { majority } from "./quorum.ts";
+import { type Entry, type MemberId, NONE, type Role } from "./state.ts";
 
 /** The state that the checkers read. RaftNode implements it. */
 export interface RaftView {

@@ -7,12 +7,12 @@
  * 2. {@link commitComputed} on each member, with the last entry that it has applied. A majority must have stored that.
  * 3. {@link resumeReplication} on the leader, which sends whatever was still on its way.
  */
-import { assert, present } from "../base/assert.js";
-import { isJoint } from "./configuration.js";
-import type { RaftCore } from "./core.js";
-import { hasWholeLog, isLeaderIdle } from "./idle.js";
-import { broadcastAppend, commitAndBroadcast } from "./replication.js";
-import type { Entry, MemberId } from "./state.js";
+import { assert, present } from "../base/assert.ts";
+import { isJoint } from "./configuration.ts";
+import type { RaftCore } from "./core.ts";
+import { hasWholeLog, isLeaderIdle } from "./idle.ts";
+import { broadcastAppend, commitAndBroadcast } from "./replication.ts";
+import type { Entry, MemberId } from "./state.ts";
 
 /** How far a follower has applied the log. */
 export interface AppliedBy {

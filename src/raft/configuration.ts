@@ -8,7 +8,7 @@ import {
   type MemberChange,
   type MemberId,
   NONE,
-} from "./state.js";
+} from "./state.ts";
 
 const NO_MEMBERS: readonly MemberId[] = Object.freeze([]);
 

@@ -1,11 +1,11 @@
-import { assert } from "../base/assert.js";
-import { changeConfiguration, isJoint, membersOf, simpleConfiguration } from "./configuration.js";
-import type { Effects, RaftConfig, ReadState } from "./host.js";
-import { RaftLog } from "./log.js";
-import type { Message } from "./messages.js";
-import { PendingReads } from "./pending-reads.js";
-import { Progress } from "./progress.js";
-import { majorityIndex, type VoteResult, voteResult } from "./quorum.js";
+import { assert } from "../base/assert.ts";
+import { changeConfiguration, isJoint, membersOf, simpleConfiguration } from "./configuration.ts";
+import type { Effects, RaftConfig, ReadState } from "./host.ts";
+import { RaftLog } from "./log.ts";
+import type { Message } from "./messages.ts";
+import { PendingReads } from "./pending-reads.ts";
+import { Progress } from "./progress.ts";
+import { majorityIndex, type VoteResult, voteResult } from "./quorum.ts";
 import {
   type Configuration,
   type DurableImage,
@@ -14,8 +14,8 @@ import {
   NONE,
   type Role,
   type Snapshot,
-} from "./state.js";
-import { WriteAheadLog } from "./wal.js";
+} from "./state.ts";
+import { WriteAheadLog } from "./wal.ts";
 
 /** The mutable form of `Effects`, which a step fills in. */
 interface MutableEffects extends Effects {

@@ -1,7 +1,7 @@
 /** Formats a member's full state as text, for test failures and for comparing two runs. */
-import { describeConfiguration } from "./configuration.js";
-import type { RaftCore } from "./core.js";
-import type { Progress } from "./progress.js";
+import { describeConfiguration } from "./configuration.ts";
+import type { RaftCore } from "./core.ts";
+import type { Progress } from "./progress.ts";
 
 /**
  * Describes the member's own state, and then its replication progress for each member of the group. The log

@@ -1,12 +1,12 @@
 /** Leader election (§5.2, §5.4.1) with PreVote (dissertation §9.6) and CheckQuorum. */
-import { assert } from "../base/assert.js";
-import { isVoter } from "./configuration.js";
-import type { RaftCore } from "./core.js";
-import { broadcastHeartbeat } from "./heartbeat.js";
-import type { PreVote, RequestVote } from "./messages.js";
-import type { VoteResult } from "./quorum.js";
-import { appendAsLeader, broadcastAppend } from "./replication.js";
-import { EMPTY_DATA, type MemberId, NONE } from "./state.js";
+import { assert } from "../base/assert.ts";
+import { isVoter } from "./configuration.ts";
+import type { RaftCore } from "./core.ts";
+import { broadcastHeartbeat } from "./heartbeat.ts";
+import type { PreVote, RequestVote } from "./messages.ts";
+import type { VoteResult } from "./quorum.ts";
+import { appendAsLeader, broadcastAppend } from "./replication.ts";
+import { EMPTY_DATA, type MemberId, NONE } from "./state.ts";
 
 /** Handles a tick on a member that is not the leader, and campaigns if the election timeout has expired. */
 export function tickElection(core: RaftCore): void {

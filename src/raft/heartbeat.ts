@@ -1,5 +1,5 @@
-import type { RaftCore } from "./core.js";
-import type { Heartbeat } from "./messages.js";
+import type { RaftCore } from "./core.ts";
+import type { Heartbeat } from "./messages.ts";
 
 /**
  * Sends a heartbeat to every other member. Its `context` is the number of the latest pending ReadIndex

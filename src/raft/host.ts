@@ -3,8 +3,8 @@
  * the code that embeds the node and provides its clock, network, disk and state machine.
  */
 
-import type { Message } from "./messages.js";
-import type { ConfigurationChange, Entry, MemberId, Snapshot } from "./state.js";
+import type { Message } from "./messages.ts";
+import type { ConfigurationChange, Entry, MemberId, Snapshot } from "./state.ts";
 
 /**
  * An input to a node. RaftNode has a method of the same name for each, which avoids allocating this object.

@@ -15,12 +15,12 @@
  *
  * An outsider is a member that no leader reaches. Its ticks can be skipped too, if its campaigns change nothing.
  */
-import { assert } from "../base/assert.js";
-import { isVoter } from "./configuration.js";
-import type { RaftCore } from "./core.js";
-import { isInLease } from "./election.js";
-import type { Progress } from "./progress.js";
-import { NONE } from "./state.js";
+import { assert } from "../base/assert.ts";
+import { isVoter } from "./configuration.ts";
+import type { RaftCore } from "./core.ts";
+import { isInLease } from "./election.ts";
+import type { Progress } from "./progress.ts";
+import { NONE } from "./state.ts";
 
 /**
  * Returns true if the group is idle and will stay idle as long as only heartbeats are exchanged. `leader`

@@ -1,6 +1,6 @@
-import { assert, fail } from "../base/assert.js";
-import { dropFirst } from "../base/units/lists.js";
-import type { Entry, Snapshot } from "./state.js";
+import { assert, fail } from "../base/assert.ts";
+import { dropFirst } from "../base/units/lists.ts";
+import type { Entry, Snapshot } from "./state.ts";
 
 /** A read-only view of a log. */
 export interface LogView {

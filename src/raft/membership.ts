@@ -2,11 +2,11 @@
  * Configuration changes (§6; dissertation §4). The leader appends a change to the log, and each member
  * applies it when it learns that the entry is committed.
  */
-import { assert } from "../base/assert.js";
-import { changeConfiguration, isJoint } from "./configuration.js";
-import type { RaftCore } from "./core.js";
-import { appendAsLeader, broadcastAppend, commitAndBroadcast, sendAppend } from "./replication.js";
-import { type ConfigurationChange, EMPTY_DATA, type Entry, LEAVE_JOINT, NONE } from "./state.js";
+import { assert } from "../base/assert.ts";
+import { changeConfiguration, isJoint } from "./configuration.ts";
+import type { RaftCore } from "./core.ts";
+import { appendAsLeader, broadcastAppend, commitAndBroadcast, sendAppend } from "./replication.ts";
+import { type ConfigurationChange, EMPTY_DATA, type Entry, LEAVE_JOINT, NONE } from "./state.ts";
 
 /**
  * Handles a proposed configuration change. A leader appends it and a follower forwards it, as with any other

@@ -1,5 +1,5 @@
 /** The messages that Raft members send to each other. */
-import type { ConfigurationChange, Entry, MemberId, Snapshot } from "./state.js";
+import type { ConfigurationChange, Entry, MemberId, Snapshot } from "./state.ts";
 
 interface Addressed {
   readonly from: MemberId;

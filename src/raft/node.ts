@@ -37,12 +37,12 @@
  * `forgetLeader`, and the rule that replication resumes after any snapshot from which the leader's log can
  * continue.
  */
-import { AssertionError, assert, unreachable } from "../base/assert.js";
-import { type AppliedBy, commitComputed, isInStep, resumeReplication, storeComputed } from "./computed.js";
-import { RaftCore } from "./core.js";
-import { describeCore } from "./describe.js";
-import { campaign, countOwnVote, forgetLeader, tickElection, tickHeartbeat } from "./election.js";
-import type { Effects, Input, RaftConfig } from "./host.js";
+import { AssertionError, assert, unreachable } from "../base/assert.ts";
+import { type AppliedBy, commitComputed, isInStep, resumeReplication, storeComputed } from "./computed.ts";
+import { RaftCore } from "./core.ts";
+import { describeCore } from "./describe.ts";
+import { campaign, countOwnVote, forgetLeader, tickElection, tickHeartbeat } from "./election.ts";
+import type { Effects, Input, RaftConfig } from "./host.ts";
 import {
   isIdle,
   lastHeartbeatWithin,
@@ -50,15 +50,15 @@ import {
   skipTicksAsLeader,
   skipTicksAsOutsider,
   staysOutside,
-} from "./idle.js";
-import type { LogView } from "./log.js";
-import { applyCommittedChanges, handleProposeChange } from "./membership.js";
-import type { Message } from "./messages.js";
-import type { ProgressState } from "./progress.js";
-import { handleReadIndex } from "./reads.js";
-import { receiveMessage } from "./receive.js";
-import { handleOwnPersisted, handlePropose, handleUnreachable } from "./replication.js";
-import { handleSnapshotReport, takeSnapshot } from "./snapshots.js";
+} from "./idle.ts";
+import type { LogView } from "./log.ts";
+import { applyCommittedChanges, handleProposeChange } from "./membership.ts";
+import type { Message } from "./messages.ts";
+import type { ProgressState } from "./progress.ts";
+import { handleReadIndex } from "./reads.ts";
+import { receiveMessage } from "./receive.ts";
+import { handleOwnPersisted, handlePropose, handleUnreachable } from "./replication.ts";
+import { handleSnapshotReport, takeSnapshot } from "./snapshots.ts";
 import {
   type Configuration,
   type ConfigurationChange,
@@ -70,8 +70,8 @@ import {
   NONE,
   type Role,
   type Snapshot,
-} from "./state.js";
-import { handleTransferLeadership } from "./transfer.js";
+} from "./state.ts";
+import { handleTransferLeadership } from "./transfer.ts";
 
 const EMPTY_HARD_STATE: HardState = { term: 0, votedFor: NONE, commitIndex: 0 };
 

@@ -1,5 +1,5 @@
 /** The ReadIndex requests that a leader has not answered yet. */
-import type { MemberId } from "./state.js";
+import type { MemberId } from "./state.ts";
 
 /**
  * A ReadIndex request. `from` is the member on which it was made, and `context` is the id that the caller

@@ -1,4 +1,4 @@
-import type { MemberId } from "./state.js";
+import type { MemberId } from "./state.ts";
 
 /**
  * How a leader replicates to one follower.

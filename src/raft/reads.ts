@@ -3,10 +3,10 @@
  * confirms that it is still the leader, and lets the read be served once that index is applied. No disk
  * access is needed.
  */
-import type { RaftCore } from "./core.js";
-import { broadcastHeartbeat } from "./heartbeat.js";
-import type { Progress } from "./progress.js";
-import { type MemberId, NONE } from "./state.js";
+import type { RaftCore } from "./core.ts";
+import { broadcastHeartbeat } from "./heartbeat.ts";
+import type { Progress } from "./progress.ts";
+import { type MemberId, NONE } from "./state.ts";
 
 /**
  * Handles a ReadIndex request that was made on member `from`, which may be this member. If no leader is

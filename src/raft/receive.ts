@@ -2,23 +2,23 @@
  * Handles an incoming message: first the term rules ("rules for all servers", figure 2), then the handler for
  * its type.
  */
-import { AssertionError, unreachable } from "../base/assert.js";
-import type { RaftCore } from "./core.js";
-import { handleTimeoutNow, handleVoteRequest, handleVoteResponse, isInLease } from "./election.js";
-import { handleHeartbeat } from "./heartbeat.js";
-import { handleProposeChange } from "./membership.js";
-import type { AppendEntries, Heartbeat, InstallSnapshot, Message } from "./messages.js";
-import { handleReadIndex } from "./reads.js";
+import { AssertionError, unreachable } from "../base/assert.ts";
+import type { RaftCore } from "./core.ts";
+import { handleTimeoutNow, handleVoteRequest, handleVoteResponse, isInLease } from "./election.ts";
+import { handleHeartbeat } from "./heartbeat.ts";
+import { handleProposeChange } from "./membership.ts";
+import type { AppendEntries, Heartbeat, InstallSnapshot, Message } from "./messages.ts";
+import { handleReadIndex } from "./reads.ts";
 import {
   handleAppendEntries,
   handleAppendEntriesResponse,
   handleHeartbeatResponse,
   handlePropose,
   notifyStaleLeader,
-} from "./replication.js";
-import { handleInstallSnapshot } from "./snapshots.js";
-import { NONE } from "./state.js";
-import { continueTransfer, handleTransferLeadership } from "./transfer.js";
+} from "./replication.ts";
+import { handleInstallSnapshot } from "./snapshots.ts";
+import { NONE } from "./state.ts";
+import { continueTransfer, handleTransferLeadership } from "./transfer.ts";
 
 /** The messages that carry the sender's term. Forwarded proposals and reads do not. */
 type TermMessage = Exclude<Message, { type: "Propose" | "ProposeChange" | "ReadIndex" }>;

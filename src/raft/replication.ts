@@ -1,10 +1,10 @@
 /** Log replication (§5.3), commitment (§5.4.2) and the leader's flow control for each follower. */
-import type { RaftCore } from "./core.js";
-import type { AppendEntries, AppendEntriesResponse, HeartbeatResponse } from "./messages.js";
-import type { Progress } from "./progress.js";
-import { acknowledgeReads, releaseEarlyReads } from "./reads.js";
-import { sendSnapshot } from "./snapshots.js";
-import { type Entry, type MemberId, NONE } from "./state.js";
+import type { RaftCore } from "./core.ts";
+import type { AppendEntries, AppendEntriesResponse, HeartbeatResponse } from "./messages.ts";
+import type { Progress } from "./progress.ts";
+import { acknowledgeReads, releaseEarlyReads } from "./reads.ts";
+import { sendSnapshot } from "./snapshots.ts";
+import { type Entry, type MemberId, NONE } from "./state.ts";
 
 /**
  * A shared empty list. It is not frozen, because one frozen array would make V8 use a slow path for the

@@ -1,10 +1,10 @@
 /** Log compaction (§7): taking snapshots, and sending them to followers that are behind the compacted log. */
-import { assert } from "../base/assert.js";
-import { membersOf } from "./configuration.js";
-import type { RaftCore } from "./core.js";
-import type { InstallSnapshot } from "./messages.js";
-import type { Progress } from "./progress.js";
-import type { MemberId, Snapshot } from "./state.js";
+import { assert } from "../base/assert.ts";
+import { membersOf } from "./configuration.ts";
+import type { RaftCore } from "./core.ts";
+import type { InstallSnapshot } from "./messages.ts";
+import type { Progress } from "./progress.ts";
+import type { MemberId, Snapshot } from "./state.ts";
 
 /**
  * Records that the caller has saved its state machine at `index`, and discards the log entries through

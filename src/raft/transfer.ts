@@ -2,10 +2,10 @@
  * Leadership transfer (dissertation §3.10). The leader lets a chosen follower catch up, then asks it to
  * campaign immediately.
  */
-import { isVoter } from "./configuration.js";
-import type { RaftCore } from "./core.js";
-import { sendAppend } from "./replication.js";
-import { type MemberId, NONE } from "./state.js";
+import { isVoter } from "./configuration.ts";
+import type { RaftCore } from "./core.ts";
+import { sendAppend } from "./replication.ts";
+import { type MemberId, NONE } from "./state.ts";
 
 /**
  * Starts a leadership transfer to `transferee`, replacing any transfer to another member. The leader accepts

@@ -1,6 +1,6 @@
-import { assert, fail } from "../base/assert.js";
-import { dropFirst } from "../base/units/lists.js";
-import type { DurableImage, Entry, MemberId, Snapshot } from "./state.js";
+import { assert, fail } from "../base/assert.ts";
+import { dropFirst } from "../base/units/lists.ts";
+import type { DurableImage, Entry, MemberId, Snapshot } from "./state.ts";
 
 const NO_ENTRIES: readonly Entry[] = [];
 

@@ -1,6 +1,6 @@
 /** The released form of a question, which `--json`, plan.json and the library's `answer` have. */
-import { Conversion } from "../base/translation.js";
-import type { Question } from "./safety.js";
+import { Conversion } from "../base/translation.ts";
+import type { Question } from "./safety.ts";
 
 export type ReleasedQuestion = Omit<Question, "isObjectionInDetail">;
 

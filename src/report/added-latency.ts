@@ -1,6 +1,6 @@
 /** What a layout or design adds to the time of a request in normal operation. */
-import { MILLISECOND, SECOND } from "../base/units/time.js";
-import type { SummaryRow } from "../experiments/statistics/summary.js";
+import { MILLISECOND, SECOND } from "../base/units/time.ts";
+import type { SummaryRow } from "../experiments/statistics/summary.ts";
 
 export interface AddedLatency {
   readonly of: string;

@@ -1,23 +1,23 @@
 /** Ranks the causes of failed requests over a set of runs, and puts them into words. */
 
-import { isChosen } from "../assessment/challenge/chosen-runs.js";
-import { present } from "../base/assert.js";
-import type { CauseFacts, CpuShortage } from "../base/metrics/cause-facts.js";
-import { type CauseKindName, causeKind } from "../base/metrics/cause-kinds.js";
-import { type CauseRow, EFFECTS, failedIn } from "../base/metrics/causes.js";
-import { amountText } from "../base/metrics/metric-text.js";
-import type { Replication } from "../base/metrics/replication.js";
-import { clusterObjectKey, type ObjectLines, placeOfSetting, storeKey } from "../base/metrics/settings.js";
-import { isPlacedStore } from "../base/metrics/subject.js";
-import { durationText } from "../base/units/duration-text.js";
-import { MINUTE, type Micros, SECOND } from "../base/units/time.js";
-import { capitalised, listText, subjectText } from "../base/words.js";
-import { diagnose } from "../outages/diagnosis/diagnose.js";
-import type { Expiry } from "../outages/diagnosis/expiry.js";
-import { largestFirst, mainCause } from "../outages/diagnosis/main-cause.js";
-import type { BlamedField, Diagnosis, Root } from "../outages/diagnosis/types.js";
-import { adviceFor } from "../remedies/list/list.js";
-import { chainText, withCluster } from "./phrases/roots.js";
+import { isChosen } from "../assessment/challenge/chosen-runs.ts";
+import { present } from "../base/assert.ts";
+import type { CauseFacts, CpuShortage } from "../base/metrics/cause-facts.ts";
+import { type CauseKindName, causeKind } from "../base/metrics/cause-kinds.ts";
+import { type CauseRow, EFFECTS, failedIn } from "../base/metrics/causes.ts";
+import { amountText } from "../base/metrics/metric-text.ts";
+import type { Replication } from "../base/metrics/replication.ts";
+import { clusterObjectKey, type ObjectLines, placeOfSetting, storeKey } from "../base/metrics/settings.ts";
+import { isPlacedStore } from "../base/metrics/subject.ts";
+import { durationText } from "../base/units/duration-text.ts";
+import { MINUTE, type Micros, SECOND } from "../base/units/time.ts";
+import { capitalised, listText, subjectText } from "../base/words.ts";
+import { diagnose } from "../outages/diagnosis/diagnose.ts";
+import type { Expiry } from "../outages/diagnosis/expiry.ts";
+import { largestFirst, mainCause } from "../outages/diagnosis/main-cause.ts";
+import type { BlamedField, Diagnosis, Root } from "../outages/diagnosis/types.ts";
+import { adviceFor } from "../remedies/list/list.ts";
+import { chainText, withCluster } from "./phrases/roots.ts";
 
 /** A cause matters if it explains at least this fraction of the failed requests, and one request in some run. */
 const MATTERS_MIN_FRACTION = 0.1;

@@ -1,9 +1,9 @@
 /** Puts into words what a reviewer must know about a change: its questions, its manual steps, and why it was left out. */
-import type { BlockedOperation, Operation } from "../base/operations.js";
-import { nameText } from "../base/words.js";
-import type { Improvements, SolutionChange, UnsafeAlternative } from "../remedies/improvements/types.js";
-import type { Question } from "../remedies/safety.js";
-import { levelsText } from "./improvement-text.js";
+import type { BlockedOperation, Operation } from "../base/operations.ts";
+import { nameText } from "../base/words.ts";
+import type { Improvements, SolutionChange, UnsafeAlternative } from "../remedies/improvements/types.ts";
+import type { Question } from "../remedies/safety.ts";
+import { levelsText } from "./improvement-text.ts";
 
 /** The question, with what speaks against a yes. */
 export function shortQuestion({ text, objection }: Question): string {

@@ -1,12 +1,12 @@
 /** Collects the rows of conditions.csv that belong in one sentence, and orders these groups by severity. */
 
-import { present } from "../base/assert.js";
-import { isPending, ownerOf } from "../base/metrics/bad-states.js";
-import type { ConditionRow, LaunchOutcome } from "../base/metrics/conditions.js";
-import { pendingReasonSet } from "../base/metrics/pending-reasons.js";
-import { reasonsOfCondition } from "../base/metrics/reasons-from-messages.js";
-import type { Replication } from "../base/metrics/replication.js";
-import type { DiagnosedRun } from "../outages/diagnosis/types.js";
+import { present } from "../base/assert.ts";
+import { isPending, ownerOf } from "../base/metrics/bad-states.ts";
+import type { ConditionRow, LaunchOutcome } from "../base/metrics/conditions.ts";
+import { pendingReasonSet } from "../base/metrics/pending-reasons.ts";
+import { reasonsOfCondition } from "../base/metrics/reasons-from-messages.ts";
+import type { Replication } from "../base/metrics/replication.ts";
+import type { DiagnosedRun } from "../outages/diagnosis/types.ts";
 
 /** A run of a Scenario or of an EtcdStudy. */
 export type ConditionRun = DiagnosedRun & Pick<Replication, "replication" | "endUs">;

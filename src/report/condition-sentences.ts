@@ -4,22 +4,22 @@
  * the cause, and the number of affected runs if not all were affected.
  */
 
-import { isChosen } from "../assessment/challenge/chosen-runs.js";
-import type { ScenarioResults } from "../assessment/scenario-results.js";
-import { present } from "../base/assert.js";
-import { ownerOf } from "../base/metrics/bad-states.js";
+import { isChosen } from "../assessment/challenge/chosen-runs.ts";
+import type { ScenarioResults } from "../assessment/scenario-results.ts";
+import { present } from "../base/assert.ts";
+import { ownerOf } from "../base/metrics/bad-states.ts";
 import {
   CAUSES,
   type ConditionRow,
   conditionCauseText,
   type LaunchOutcome,
-} from "../base/metrics/conditions.js";
-import { isNoCleanCopy } from "../base/metrics/damage-facts.js";
-import { percentText } from "../base/metrics/metric-text.js";
-import { parseSubject } from "../base/metrics/subject.js";
-import { durationText } from "../base/units/duration-text.js";
-import { meanOf } from "../base/units/lists.js";
-import { SECOND } from "../base/units/time.js";
+} from "../base/metrics/conditions.ts";
+import { isNoCleanCopy } from "../base/metrics/damage-facts.ts";
+import { percentText } from "../base/metrics/metric-text.ts";
+import { parseSubject } from "../base/metrics/subject.ts";
+import { durationText } from "../base/units/duration-text.ts";
+import { meanOf } from "../base/units/lists.ts";
+import { SECOND } from "../base/units/time.ts";
 import {
   boundsText,
   budgetText,
@@ -29,16 +29,16 @@ import {
   nameText,
   rangeText,
   subjectText,
-} from "../base/words.js";
+} from "../base/words.ts";
 import {
   type ConditionGroup,
   type ConditionRun,
   conditionGroups,
   launchOutcomeOf,
-} from "./condition-groups.js";
-import { cleanCopySentences } from "./damage-text.js";
-import { causeText } from "./phrases/roots.js";
-import { affectedRunsText } from "./run-counts.js";
+} from "./condition-groups.ts";
+import { cleanCopySentences } from "./damage-text.ts";
+import { causeText } from "./phrases/roots.ts";
+import { affectedRunsText } from "./run-counts.ts";
 
 export interface DescribedCondition extends ConditionGroup {
   readonly sentence: string;

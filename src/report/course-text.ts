@@ -1,11 +1,11 @@
 /** Puts the timeline of a disaster into rows, for the terminal and the pages. */
-import { isStep } from "../base/step-kinds.js";
-import { secondsText } from "../base/units/duration-text.js";
-import { sumOf } from "../base/units/lists.js";
-import { countText, listText, nameText } from "../base/words.js";
-import type { RecoveryTimeline, TimelineStage, TimelineStep, WayBack } from "../outages/timeline-types.js";
-import type { FailureOutcome } from "../outages/types.js";
-import { STAGE_ENDS } from "./phrases/stages.js";
+import { isStep } from "../base/step-kinds.ts";
+import { secondsText } from "../base/units/duration-text.ts";
+import { sumOf } from "../base/units/lists.ts";
+import { countText, listText, nameText } from "../base/words.ts";
+import type { RecoveryTimeline, TimelineStage, TimelineStep, WayBack } from "../outages/timeline-types.ts";
+import type { FailureOutcome } from "../outages/types.ts";
+import { STAGE_ENDS } from "./phrases/stages.ts";
 
 export interface CourseTable {
   readonly title: string;

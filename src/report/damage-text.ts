@@ -1,19 +1,19 @@
 /** Puts damaged data into words: the copy that a restore takes, why the others are of no use, and where the time goes. */
 
-import { assert, present } from "../base/assert.js";
-import type { ConditionRow } from "../base/metrics/conditions.js";
+import { assert, present } from "../base/assert.ts";
+import type { ConditionRow } from "../base/metrics/conditions.ts";
 import type {
   CleanCopy,
   CopySource,
   DamageFacts,
   RestoreStageName,
   UnusableCopy,
-} from "../base/metrics/damage-facts.js";
-import { copyKey, type ObjectLines, type Setting } from "../base/metrics/settings.js";
-import { quoted } from "../base/shell-word.js";
-import { durationText } from "../base/units/duration-text.js";
-import { capitalised, listText, nameText } from "../base/words.js";
-import { locationText } from "./causes.js";
+} from "../base/metrics/damage-facts.ts";
+import { copyKey, type ObjectLines, type Setting } from "../base/metrics/settings.ts";
+import { quoted } from "../base/shell-word.ts";
+import { durationText } from "../base/units/duration-text.ts";
+import { capitalised, listText, nameText } from "../base/words.ts";
+import { locationText } from "./causes.ts";
 
 /** A row of the condition `dataDamaged`. */
 type DamageRow = Pick<ConditionRow, "of" | "detail" | "facts">;

@@ -1,8 +1,8 @@
 /** Builds diagnoses.csv, which has a row for each bad state of each run. */
 
-import { parseSubject } from "../base/metrics/subject.js";
-import { seconds, type Table, type TableCell } from "../experiments/results/columns.js";
-import type { ExplainedState } from "./states.js";
+import { parseSubject } from "../base/metrics/subject.ts";
+import { seconds, type Table, type TableCell } from "../experiments/results/columns.ts";
+import type { ExplainedState } from "./states.ts";
 
 export const DIAGNOSES_FILE = "diagnoses.csv";
 

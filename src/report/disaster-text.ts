@@ -1,12 +1,12 @@
 /** What a disaster leaves behind, as sentences: too few nodes, single copies of data, and runbooks that did not finish. */
 
-import { CAUSES } from "../base/metrics/conditions.js";
-import { amountText } from "../base/metrics/metric-text.js";
-import { secondsText } from "../base/units/duration-text.js";
-import { capitalised, listText, nameText } from "../base/words.js";
-import type { FailureOutcome } from "../outages/types.js";
-import { stoppedWayBackRemedies } from "../remedies/list/way-back.js";
-import { capacitySentences } from "./survivor-text.js";
+import { CAUSES } from "../base/metrics/conditions.ts";
+import { amountText } from "../base/metrics/metric-text.ts";
+import { secondsText } from "../base/units/duration-text.ts";
+import { capitalised, listText, nameText } from "../base/words.ts";
+import type { FailureOutcome } from "../outages/types.ts";
+import { stoppedWayBackRemedies } from "../remedies/list/way-back.ts";
+import { capacitySentences } from "./survivor-text.ts";
 
 /** Returns a sentence for the first step that was refused, if there is one. */
 export function refusalSentences({ timeline }: FailureOutcome): string[] {

@@ -1,9 +1,9 @@
 /** Puts a doubt that decides a result into words. */
 
-import type { ReportedDoubt } from "../assessment/doubts/findings.js";
-import { missClause } from "./miss-text.js";
-import { riskClause } from "./risk-text.js";
-import { stateClause } from "./state-text.js";
+import type { ReportedDoubt } from "../assessment/doubts/findings.ts";
+import { missClause } from "./miss-text.ts";
+import { riskClause } from "./risk-text.ts";
+import { stateClause } from "./state-text.ts";
 
 type WordedDoubt = Pick<ReportedDoubt, "worse" | "miss" | "measured" | "placement" | "state">;
 

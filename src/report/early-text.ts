@@ -1,13 +1,13 @@
 /** Words what a command knows before its result: the row of a failure whose runs have ended, and a FAIL that is certain. */
 
-import type { CertainFail } from "../assessment/challenge/certain-fail.js";
-import { preciseValueText } from "../base/metrics/metric-text.js";
-import { capitalised, listText, nameText } from "../base/words.js";
-import { type FailureOutcome, REQUIREMENTS } from "../outages/types.js";
-import { shownOutcome } from "./failure-groups.js";
-import { missClause } from "./miss-text.js";
-import { NOT_MEASURED, resultCell, rtoCell, storeCell, storeNames } from "./recovery-text.js";
-import { chosenRunClause } from "./state-text.js";
+import type { CertainFail } from "../assessment/challenge/certain-fail.ts";
+import { preciseValueText } from "../base/metrics/metric-text.ts";
+import { capitalised, listText, nameText } from "../base/words.ts";
+import { type FailureOutcome, REQUIREMENTS } from "../outages/types.ts";
+import { shownOutcome } from "./failure-groups.ts";
+import { missClause } from "./miss-text.ts";
+import { NOT_MEASURED, resultCell, rtoCell, storeCell, storeNames } from "./recovery-text.ts";
+import { chosenRunClause } from "./state-text.ts";
 
 /** For example `centre a lost: RTO of shop 2m 06s, RPO of db 0s; met`. */
 export function failureRowText(outcome: FailureOutcome): string {

@@ -1,9 +1,9 @@
 /** Says why the variants of an EtcdStudy had trouble, with the conditions and the diagnosis that a Scenario has. */
 
-import { listText } from "../base/words.js";
-import type { EtcdExperimentResult } from "../experiments/results/etcd-result.js";
-import { describedConditions } from "./condition-sentences.js";
-import { adviceSentences, type ExplainedState, explainStates, isSelfExplanatory } from "./states.js";
+import { listText } from "../base/words.ts";
+import type { EtcdExperimentResult } from "../experiments/results/etcd-result.ts";
+import { describedConditions } from "./condition-sentences.ts";
+import { adviceSentences, type ExplainedState, explainStates, isSelfExplanatory } from "./states.ts";
 
 /** One kind of trouble with one cause. The texts describe the first variant that has it. */
 export interface EtcdCause {

@@ -1,17 +1,17 @@
 /** The results of the experiments that have variants, with their answers. Their reports are made from these. */
 
-import type { LayoutsView } from "../assessment/choice/layouts/layouts-view.js";
-import type { DisplayNames } from "../base/display-names.js";
-import type { VariantVerdict } from "../experiments/execution/kind.js";
-import type { EtcdExperimentResult } from "../experiments/results/etcd-result.js";
-import type { RunRow } from "../experiments/results/study-runs.js";
-import type { StudyHead } from "../experiments/results/study-tables.js";
-import type { Tuning } from "../experiments/results/tuning.js";
-import type { Recovery } from "../experiments/statistics/slower-recovery.js";
-import type { StudySummary } from "../experiments/statistics/study-summary.js";
-import type { CandidateResult } from "./comparison/result-column.js";
-import type { EtcdCause } from "./etcd-causes.js";
-import type { Answer } from "./summary/types.js";
+import type { LayoutsView } from "../assessment/choice/layouts/layouts-view.ts";
+import type { DisplayNames } from "../base/display-names.ts";
+import type { VariantVerdict } from "../experiments/execution/kind.ts";
+import type { EtcdExperimentResult } from "../experiments/results/etcd-result.ts";
+import type { RunRow } from "../experiments/results/study-runs.ts";
+import type { StudyHead } from "../experiments/results/study-tables.ts";
+import type { Tuning } from "../experiments/results/tuning.ts";
+import type { Recovery } from "../experiments/statistics/slower-recovery.ts";
+import type { StudySummary } from "../experiments/statistics/study-summary.ts";
+import type { CandidateResult } from "./comparison/result-column.ts";
+import type { EtcdCause } from "./etcd-causes.ts";
+import type { Answer } from "./summary/types.ts";
 
 export interface StudyDetails {
   readonly kind: "Study";

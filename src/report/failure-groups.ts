@@ -1,13 +1,13 @@
 /** Condenses a recovery table for the first screen, on which every kind of failure has a row. */
 
-import { decidingRow, importantStoreFirst } from "../assessment/judgement/recovery-order.js";
-import { present } from "../base/assert.js";
-import type { FailureClass } from "../base/failures/failure-selectors.js";
-import { isDown } from "../base/metrics/down.js";
-import { type TopologyTerms, termFor } from "../base/topology-terms.js";
-import { slowerRowFirst } from "../outages/failure-effects.js";
-import type { FailureOutcome, StoreOutcome, YearlyDowntime } from "../outages/types.js";
-import { resultCell, rpoCell } from "./recovery-text.js";
+import { decidingRow, importantStoreFirst } from "../assessment/judgement/recovery-order.ts";
+import { present } from "../base/assert.ts";
+import type { FailureClass } from "../base/failures/failure-selectors.ts";
+import { isDown } from "../base/metrics/down.ts";
+import { type TopologyTerms, termFor } from "../base/topology-terms.ts";
+import { slowerRowFirst } from "../outages/failure-effects.ts";
+import type { FailureOutcome, StoreOutcome, YearlyDowntime } from "../outages/types.ts";
+import { resultCell, rpoCell } from "./recovery-text.ts";
 
 /** Failures of one kind that end alike. */
 export interface FailureGroup {

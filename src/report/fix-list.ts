@@ -1,10 +1,10 @@
 /** The result of a search for fixes as the list that the pages show. It names no flag, and no line of a file. */
 
-import { counted } from "../base/text-table.js";
-import { capitalised } from "../base/words.js";
-import { SCENARIO_ONLY } from "../remedies/fixes/manual-steps.js";
-import type { Improvements, Solution, SolutionChange } from "../remedies/improvements/types.js";
-import { type FileDiff, fileDiffsOf } from "../remedies/patch/unified-diff.js";
+import { counted } from "../base/text-table.ts";
+import { capitalised } from "../base/words.ts";
+import { SCENARIO_ONLY } from "../remedies/fixes/manual-steps.ts";
+import type { Improvements, Solution, SolutionChange } from "../remedies/improvements/types.ts";
+import { type FileDiff, fileDiffsOf } from "../remedies/patch/unified-diff.ts";
 import {
   fullQuestion,
   missesNothing,
@@ -13,15 +13,15 @@ import {
   shortQuestion,
   simulatedSentences,
   unblocksText,
-} from "./change-text.js";
-import { editText } from "./improvement-text.js";
+} from "./change-text.ts";
+import { editText } from "./improvement-text.ts";
 import {
   byHandSentences,
   coveredHarmSentences,
   effectSentences,
   monthlyText,
   untriedSentences,
-} from "./solution-text.js";
+} from "./solution-text.ts";
 
 export interface FixListData {
   /** What all the changes give together, without a full stop. */

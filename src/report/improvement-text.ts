@@ -1,10 +1,10 @@
 /** Puts the result of `--try-fixes` into words, for the terminal and the pages. */
 
-import { counted } from "../base/text-table.js";
-import { secondsText } from "../base/units/duration-text.js";
-import { capitalised, listText, nameText } from "../base/words.js";
-import { formatPath } from "../kube/read/field.js";
-import { flowText } from "../kube/read/yaml-layout.js";
+import { counted } from "../base/text-table.ts";
+import { secondsText } from "../base/units/duration-text.ts";
+import { capitalised, listText, nameText } from "../base/words.ts";
+import { formatPath } from "../kube/read/field.ts";
+import { flowText } from "../kube/read/yaml-layout.ts";
 import type {
   Effect,
   FieldEdit,
@@ -12,8 +12,8 @@ import type {
   Improvements,
   Level,
   Measure,
-} from "../remedies/improvements/types.js";
-import { costText, locationText } from "./check/words.js";
+} from "../remedies/improvements/types.ts";
+import { costText, locationText } from "./check/words.ts";
 
 export interface ImprovementText {
   /** What to change. */

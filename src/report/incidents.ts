@@ -1,16 +1,16 @@
 /** Describes the failures of a scenario in one sentence, from the failure rows of its runs. */
 
-import type { ScenarioResults } from "../assessment/scenario-results.js";
-import type { FailureSubject } from "../base/failures/failure-kind.js";
-import { FAILURE_KINDS, type FailureKindName, hasTrait } from "../base/failures/failure-kinds.js";
-import { failureNameOf } from "../base/failures/occurrence-names.js";
-import { type TargetName, targetsOfScope } from "../base/failures/target-names.js";
-import { placeText, type TopologyTerms, termFor } from "../base/topology-terms.js";
-import { durationText } from "../base/units/duration-text.js";
-import { isDeepEqual } from "../base/units/plain-data.js";
-import type { Micros } from "../base/units/time.js";
-import { capitalised, countText, listText, subjectText } from "../base/words.js";
-import { at } from "./condition-sentences.js";
+import type { ScenarioResults } from "../assessment/scenario-results.ts";
+import type { FailureSubject } from "../base/failures/failure-kind.ts";
+import { FAILURE_KINDS, type FailureKindName, hasTrait } from "../base/failures/failure-kinds.ts";
+import { failureNameOf } from "../base/failures/occurrence-names.ts";
+import { type TargetName, targetsOfScope } from "../base/failures/target-names.ts";
+import { placeText, type TopologyTerms, termFor } from "../base/topology-terms.ts";
+import { durationText } from "../base/units/duration-text.ts";
+import { isDeepEqual } from "../base/units/plain-data.ts";
+import type { Micros } from "../base/units/time.ts";
+import { capitalised, countText, listText, subjectText } from "../base/words.ts";
+import { at } from "./condition-sentences.ts";
 
 /** One failure, as it occurred in the first run that had it. */
 export interface Incident {

@@ -1,18 +1,18 @@
 /** Selects the failures that explain a ranking of layouts, and puts them in the order in which they are shown. */
 
-import type { LayoutMerit } from "../assessment/choice/layouts/layout-criteria.js";
-import { isMissedIn } from "../assessment/choice/layouts/layout-judgement.js";
+import type { LayoutMerit } from "../assessment/choice/layouts/layout-criteria.ts";
+import { isMissedIn } from "../assessment/choice/layouts/layout-judgement.ts";
 import {
   cellOf,
   hasClusters,
   outcomeOf,
   SHORTFALLS,
   severityOf,
-} from "../assessment/choice/layouts/layout-outcomes.js";
-import type { LayoutRanking } from "../assessment/choice/layouts/layout-ranking.js";
-import type { LayoutCell } from "../assessment/choice/layouts/layouts-view.js";
-import type { RatedLayout } from "../assessment/choice/layouts/rated-layout.js";
-import type { FailureClass } from "../base/failures/failure-selectors.js";
+} from "../assessment/choice/layouts/layout-outcomes.ts";
+import type { LayoutRanking } from "../assessment/choice/layouts/layout-ranking.ts";
+import type { LayoutCell } from "../assessment/choice/layouts/layouts-view.ts";
+import type { RatedLayout } from "../assessment/choice/layouts/rated-layout.ts";
+import type { FailureClass } from "../base/failures/failure-selectors.ts";
 
 /** The classes of failures that a second cluster is built for. */
 const DISASTERS: readonly FailureClass[] = ["anyCluster", "anySite", "anyCentre", "anyIsolation"];

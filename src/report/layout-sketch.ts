@@ -4,20 +4,20 @@ import type {
   LayoutSketch,
   SketchCentre,
   SketchCluster,
-} from "../assessment/choice/layouts/layout-sketch.js";
-import { durationText } from "../base/units/duration-text.js";
-import { countText, nameText } from "../base/words.js";
+} from "../assessment/choice/layouts/layout-sketch.ts";
+import { durationText } from "../base/units/duration-text.ts";
+import { countText, nameText } from "../base/words.ts";
 import {
   type ApplicationModel,
   hasPods,
   instancesOf,
   type ReplicationModel,
-} from "../cluster/applications/rules/model.js";
-import { type ClusterModel, clustersOf } from "../cluster/model/clusters.js";
-import type { Model } from "../cluster/model/model.js";
-import { hasUnpricedControlPlane, pricePerHour } from "../cluster/model/prices.js";
-import { centreAt } from "../cluster/network/rules/locations.js";
-import type { Centre } from "../topology/topology.js";
+} from "../cluster/applications/rules/model.ts";
+import { type ClusterModel, clustersOf } from "../cluster/model/clusters.ts";
+import type { Model } from "../cluster/model/model.ts";
+import { hasUnpricedControlPlane, pricePerHour } from "../cluster/model/prices.ts";
+import { centreAt } from "../cluster/network/rules/locations.ts";
+import type { Centre } from "../topology/topology.ts";
 
 export function sketchOf(model: Model): LayoutSketch {
   const { sites, centres } = model.topology;

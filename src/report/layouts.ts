@@ -11,23 +11,23 @@ import {
   lossesOf,
   outcomeOf,
   shortfallOf,
-} from "../assessment/choice/layouts/layout-outcomes.js";
-import type { SketchCentre } from "../assessment/choice/layouts/layout-sketch.js";
-import type { LayoutsView, LayoutView } from "../assessment/choice/layouts/layouts-view.js";
-import type { ScenarioResults } from "../assessment/scenario-results.js";
-import { amountText } from "../base/metrics/metric-text.js";
-import { parseSubject } from "../base/metrics/subject.js";
-import { durationText } from "../base/units/duration-text.js";
-import { sumOf } from "../base/units/lists.js";
-import { HOURS_PER_MONTH, SECOND } from "../base/units/time.js";
-import { boundsText, countText, listText } from "../base/words.js";
-import type { CommitLatency } from "../cluster/etcd/commit-latency.js";
-import { currencyPrefix } from "../kube/machines/currencies.js";
-import type { FailureOutcome, StoreOutcome } from "../outages/types.js";
-import { type AddedLatency, addedLatencyText, slowestService } from "./added-latency.js";
-import { type MeanBreakdown, meanBreakdowns } from "./mean-breakdowns.js";
-import { lastingText, quorumCell, rpoCell, rtoCell } from "./recovery-text.js";
-import { STATE_PHRASES } from "./state-text.js";
+} from "../assessment/choice/layouts/layout-outcomes.ts";
+import type { SketchCentre } from "../assessment/choice/layouts/layout-sketch.ts";
+import type { LayoutsView, LayoutView } from "../assessment/choice/layouts/layouts-view.ts";
+import type { ScenarioResults } from "../assessment/scenario-results.ts";
+import { amountText } from "../base/metrics/metric-text.ts";
+import { parseSubject } from "../base/metrics/subject.ts";
+import { durationText } from "../base/units/duration-text.ts";
+import { sumOf } from "../base/units/lists.ts";
+import { HOURS_PER_MONTH, SECOND } from "../base/units/time.ts";
+import { boundsText, countText, listText } from "../base/words.ts";
+import type { CommitLatency } from "../cluster/etcd/commit-latency.ts";
+import { currencyPrefix } from "../kube/machines/currencies.ts";
+import type { FailureOutcome, StoreOutcome } from "../outages/types.ts";
+import { type AddedLatency, addedLatencyText, slowestService } from "./added-latency.ts";
+import { type MeanBreakdown, meanBreakdowns } from "./mean-breakdowns.ts";
+import { lastingText, quorumCell, rpoCell, rtoCell } from "./recovery-text.ts";
+import { STATE_PHRASES } from "./state-text.ts";
 
 export const LATENCY_HEADER = "etcd write latency";
 

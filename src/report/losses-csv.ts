@@ -1,9 +1,9 @@
 /** Builds losses.csv, which shows how each policy recovers if another centre or node fails than the scenario's. */
-import type { TriedPolicy } from "../assessment/choice/loss-trials.js";
-import { present } from "../base/assert.js";
-import { derived, type Table } from "../experiments/results/columns.js";
-import { RECOVERY_COLUMNS, recoveryCsvRows } from "../outages/recovery-csv.js";
-import type { FailureOutcome } from "../outages/types.js";
+import type { TriedPolicy } from "../assessment/choice/loss-trials.ts";
+import { present } from "../base/assert.ts";
+import { derived, type Table } from "../experiments/results/columns.ts";
+import { RECOVERY_COLUMNS, recoveryCsvRows } from "../outages/recovery-csv.ts";
+import type { FailureOutcome } from "../outages/types.ts";
 
 export const LOSSES_FILE = "losses.csv";
 

@@ -1,12 +1,12 @@
 /** Puts the result of `--margins` into words, for the terminal and the report. */
 
-import type { InputKind, InputValue, Margin } from "../assessment/margins/types.js";
-import { durationText, secondsText } from "../base/units/duration-text.js";
-import { isDeepEqual } from "../base/units/plain-data.js";
-import { MILLISECOND, SECOND } from "../base/units/time.js";
-import { listText, nameText } from "../base/words.js";
-import { STATE_PHRASES } from "./state-text.js";
-import type { ObjectiveResult, Summary } from "./summary/types.js";
+import type { InputKind, InputValue, Margin } from "../assessment/margins/types.ts";
+import { durationText, secondsText } from "../base/units/duration-text.ts";
+import { isDeepEqual } from "../base/units/plain-data.ts";
+import { MILLISECOND, SECOND } from "../base/units/time.ts";
+import { listText, nameText } from "../base/words.ts";
+import { STATE_PHRASES } from "./state-text.ts";
+import type { ObjectiveResult, Summary } from "./summary/types.ts";
 
 /** Each completes "The objective holds while". */
 const CONDITIONS: Readonly<Record<InputKind, (limit: string, of: string) => string>> = {

@@ -4,11 +4,11 @@
  * replica count (`capacity`).
  */
 
-import { isChosen } from "../assessment/challenge/chosen-runs.js";
-import type { ScenarioResults } from "../assessment/scenario-results.js";
-import type { StageSpan } from "../base/metrics/recovery-breakdown.js";
-import type { FailureRow } from "../base/metrics/replication.js";
-import type { Micros } from "../base/units/time.js";
+import { isChosen } from "../assessment/challenge/chosen-runs.ts";
+import type { ScenarioResults } from "../assessment/scenario-results.ts";
+import type { StageSpan } from "../base/metrics/recovery-breakdown.ts";
+import type { FailureRow } from "../base/metrics/replication.ts";
+import type { Micros } from "../base/units/time.ts";
 
 export type BreakdownKind = "users" | "capacity";
 

@@ -1,15 +1,15 @@
 /** Says what one run of the challenge has missed. */
 
-import type { MeasuredMiss, StateHarm } from "../assessment/challenge/risks.js";
-import { present, unreachable } from "../base/assert.js";
-import { METRICS } from "../base/metrics/metric-table.js";
-import { boundText } from "../base/metrics/metric-text.js";
-import { nameText, subjectText } from "../base/words.js";
-import { DATA_METRICS } from "../experiments/runner/objectives.js";
-import { METRIC_NAMES } from "./recovery-text.js";
-import { stateText } from "./states.js";
-import { whenText } from "./summary/objective-text.js";
-import { closeAmountText, metricPhrase } from "./summary/spread.js";
+import type { MeasuredMiss, StateHarm } from "../assessment/challenge/risks.ts";
+import { present, unreachable } from "../base/assert.ts";
+import { METRICS } from "../base/metrics/metric-table.ts";
+import { boundText } from "../base/metrics/metric-text.ts";
+import { nameText, subjectText } from "../base/words.ts";
+import { DATA_METRICS } from "../experiments/runner/objectives.ts";
+import { METRIC_NAMES } from "./recovery-text.ts";
+import { stateText } from "./states.ts";
+import { whenText } from "./summary/objective-text.ts";
+import { closeAmountText, metricPhrase } from "./summary/spread.ts";
 
 /** For example `shop/web takes 6m to recover when centre b is lost`. `isOfPlacement` is set if only some placements have it. */
 export function missClause({ miss, measured }: MeasuredMiss, isOfPlacement = false): string {

@@ -1,6 +1,6 @@
 /** Builds needs.csv, which lists the nodes that each policy needs to survive a loss. */
-import type { PolicyNeed } from "../assessment/choice/policies/policy-needs.js";
-import { derived, type Table } from "../experiments/results/columns.js";
+import type { PolicyNeed } from "../assessment/choice/policies/policy-needs.ts";
+import { derived, type Table } from "../experiments/results/columns.ts";
 
 export const NEEDS_FILE = "needs.csv";
 

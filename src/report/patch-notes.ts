@@ -2,9 +2,9 @@
  * Writes the comment at the top of fixes.patch. A reviewer sees the patch without the output of the command, so it has all that
  * the screen says about the changes. Git ignores the text before the first header.
  */
-import { placeholderSentences } from "../base/assumption.js";
-import type { Solution, SolutionChange } from "../remedies/improvements/types.js";
-import { fullQuestion, restatedLoadSentences, simulatedSentences, unblocksText } from "./change-text.js";
+import { placeholderSentences } from "../base/assumption.ts";
+import type { Solution, SolutionChange } from "../remedies/improvements/types.ts";
+import { fullQuestion, restatedLoadSentences, simulatedSentences, unblocksText } from "./change-text.ts";
 import {
   byHandSentences,
   effectSentences,
@@ -13,9 +13,9 @@ import {
   priceSentences,
   solutionTitle,
   textWithPlace,
-} from "./solution-text.js";
-import type { Summary } from "./summary/types.js";
-import { wrapped } from "./terminal/wrap.js";
+} from "./solution-text.ts";
+import type { Summary } from "./summary/types.ts";
+import { wrapped } from "./terminal/wrap.ts";
 
 export interface PatchNotes extends Pick<Solution, "changes" | "byHand"> {
   /** What the changes achieve, as a sentence without its full stop. */

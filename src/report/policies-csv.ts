@@ -3,14 +3,14 @@
  * on the seed, so that the files of several seeds can be stacked.
  */
 
-import type { CsvMetrics } from "../assessment/choice/policies/csv-metrics.js";
-import type { PolicyRow, PolicyTable } from "../assessment/choice/policies/policy-table.js";
-import { present } from "../base/assert.js";
-import { METRICS } from "../base/metrics/metric-table.js";
-import type { MetricRef, RankedRow } from "../base/metrics/ranking.js";
-import { REPAIR_METRICS } from "../base/metrics/repair-waits.js";
-import { capitalised } from "../base/words.js";
-import { derived, type Table, type TableCell } from "../experiments/results/columns.js";
+import type { CsvMetrics } from "../assessment/choice/policies/csv-metrics.ts";
+import type { PolicyRow, PolicyTable } from "../assessment/choice/policies/policy-table.ts";
+import { present } from "../base/assert.ts";
+import { METRICS } from "../base/metrics/metric-table.ts";
+import type { MetricRef, RankedRow } from "../base/metrics/ranking.ts";
+import { REPAIR_METRICS } from "../base/metrics/repair-waits.ts";
+import { capitalised } from "../base/words.ts";
+import { derived, type Table, type TableCell } from "../experiments/results/columns.ts";
 
 export const POLICIES_FILE = "policies.csv";
 

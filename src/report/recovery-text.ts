@@ -1,12 +1,12 @@
 /** The text of each cell of the recovery table, for the terminal and the pages. */
 
-import type { ScenarioResults } from "../assessment/scenario-results.js";
-import { failureNameOf } from "../base/failures/occurrence-names.js";
-import { amountText, percentText } from "../base/metrics/metric-text.js";
-import { parseSubject } from "../base/metrics/subject.js";
-import { counted } from "../base/text-table.js";
-import { durationText, secondsText } from "../base/units/duration-text.js";
-import { listText, nameText } from "../base/words.js";
+import type { ScenarioResults } from "../assessment/scenario-results.ts";
+import { failureNameOf } from "../base/failures/occurrence-names.ts";
+import { amountText, percentText } from "../base/metrics/metric-text.ts";
+import { parseSubject } from "../base/metrics/subject.ts";
+import { counted } from "../base/text-table.ts";
+import { durationText, secondsText } from "../base/units/duration-text.ts";
+import { listText, nameText } from "../base/words.ts";
 import {
   type FailureOutcome,
   type Measured,
@@ -18,8 +18,8 @@ import {
   type ServiceYear,
   type StoreOutcome,
   type YearlyDowntime,
-} from "../outages/types.js";
-import type { Health } from "./data/report.js";
+} from "../outages/types.ts";
+import type { Health } from "./data/report.ts";
 
 /** The scenario does not measure the value. */
 export const NOT_MEASURED = "–";

@@ -3,9 +3,9 @@
  * and a script that replaces this text with the interactive page. All text from the user's files is escaped.
  */
 
-import { type DisplayNames, displayed, withDisplayNames } from "../base/display-names.js";
-import type { LargeNumber, ReportBase, ReportData } from "./data/report.js";
-import { STATUS_LABELS } from "./summary/prose.js";
+import { type DisplayNames, displayed, withDisplayNames } from "../base/display-names.ts";
+import type { LargeNumber, ReportBase, ReportData } from "./data/report.ts";
+import { STATUS_LABELS } from "./summary/prose.ts";
 
 /** Blocks all network requests, whatever text the page contains. */
 const SECURITY_POLICY =

@@ -1,20 +1,20 @@
 /** Puts the risks of placements into words. */
 
-import type { ReportedFindings, ReportedRisk } from "../assessment/challenge/reported-risks.js";
-import type { RiskFix, RiskPlacement, WitnessFile } from "../assessment/challenge/risks.js";
-import { present, unreachable } from "../base/assert.js";
-import { commandLine } from "../base/command-line.js";
-import { counted } from "../base/text-table.js";
-import { isDeepEqual } from "../base/units/plain-data.js";
-import { capitalised, listText, nameText } from "../base/words.js";
-import { DATA_METRICS } from "../experiments/runner/objectives.js";
-import type { PlacementHistory } from "../outages/placement-kinds.js";
-import { textOf } from "../remedies/list/remedy.js";
-import { keepPodsApart, PENDING_BEFORE_FAILURE } from "../remedies/list/risks.js";
-import { sourcePlaceText } from "./causes.js";
-import { missClause } from "./miss-text.js";
-import { stateClause } from "./state-text.js";
-import type { Explanation } from "./summary/types.js";
+import type { ReportedFindings, ReportedRisk } from "../assessment/challenge/reported-risks.ts";
+import type { RiskFix, RiskPlacement, WitnessFile } from "../assessment/challenge/risks.ts";
+import { present, unreachable } from "../base/assert.ts";
+import { commandLine } from "../base/command-line.ts";
+import { counted } from "../base/text-table.ts";
+import { isDeepEqual } from "../base/units/plain-data.ts";
+import { capitalised, listText, nameText } from "../base/words.ts";
+import { DATA_METRICS } from "../experiments/runner/objectives.ts";
+import type { PlacementHistory } from "../outages/placement-kinds.ts";
+import { textOf } from "../remedies/list/remedy.ts";
+import { keepPodsApart, PENDING_BEFORE_FAILURE } from "../remedies/list/risks.ts";
+import { sourcePlaceText } from "./causes.ts";
+import { missClause } from "./miss-text.ts";
+import { stateClause } from "./state-text.ts";
+import type { Explanation } from "./summary/types.ts";
 
 const HISTORIES: Readonly<Record<PlacementHistory, string>> = {
   new: "in a new cluster",

@@ -1,11 +1,11 @@
 /** Selects the metrics for the `--details` tables or for a page, by the `show` field of their definitions. */
 
-import type { MetricSummary } from "../assessment/scenario-results.js";
-import type { MetricView, ShowCondition } from "../base/metrics/metric-definition.js";
-import { METRICS, type Metric, type MetricName } from "../base/metrics/metric-table.js";
-import { isOneCluster } from "../base/metrics/subject.js";
-import { isWaitOfGroup } from "../base/metrics/waits.js";
-import { nameText } from "../base/words.js";
+import type { MetricSummary } from "../assessment/scenario-results.ts";
+import type { MetricView, ShowCondition } from "../base/metrics/metric-definition.ts";
+import { METRICS, type Metric, type MetricName } from "../base/metrics/metric-table.ts";
+import { isOneCluster } from "../base/metrics/subject.ts";
+import { isWaitOfGroup } from "../base/metrics/waits.ts";
+import { nameText } from "../base/words.ts";
 
 export interface ShownMetric extends Metric<MetricName> {
   /**

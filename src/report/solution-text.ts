@@ -1,22 +1,22 @@
 /** Puts the solution of `--try-fixes` into words, for the terminal and the pages. */
 
-import { present } from "../base/assert.js";
-import { amountText } from "../base/metrics/metric-text.js";
-import { quoted } from "../base/shell-word.js";
-import { counted } from "../base/text-table.js";
-import { listText } from "../base/words.js";
-import { FIXED_FILE, PATCH_FILE } from "../experiments/results/fix-file-names.js";
-import { currencyPrefix } from "../kube/machines/currencies.js";
+import { present } from "../base/assert.ts";
+import { amountText } from "../base/metrics/metric-text.ts";
+import { quoted } from "../base/shell-word.ts";
+import { counted } from "../base/text-table.ts";
+import { listText } from "../base/words.ts";
+import { FIXED_FILE, PATCH_FILE } from "../experiments/results/fix-file-names.ts";
+import { currencyPrefix } from "../kube/machines/currencies.ts";
 import type {
   Effect,
   Improvement,
   Improvements,
   Solution,
   SolutionChange,
-} from "../remedies/improvements/types.js";
-import { fullQuestion, leftOutTexts, missesNothing, simulatedSentences } from "./change-text.js";
-import { costText, locationText } from "./check/words.js";
-import { editText, effectText } from "./improvement-text.js";
+} from "../remedies/improvements/types.ts";
+import { fullQuestion, leftOutTexts, missesNothing, simulatedSentences } from "./change-text.ts";
+import { costText, locationText } from "./check/words.ts";
+import { editText, effectText } from "./improvement-text.ts";
 
 /** For example `These 2 changes give a PASS, for €219 a month more`. */
 export function solutionTitle(solution: Solution): string {

@@ -1,9 +1,9 @@
 /** Names the state in which the challenge has repeated a failure. */
 
-import type { ClusterState, RunState, StateName, StateReplicas } from "../base/metrics/cluster-state.js";
-import { counted } from "../base/text-table.js";
-import { formatDuration } from "../base/units/time.js";
-import { listText, nameText } from "../base/words.js";
+import type { ClusterState, RunState, StateName, StateReplicas } from "../base/metrics/cluster-state.ts";
+import { counted } from "../base/text-table.ts";
+import { formatDuration } from "../base/units/time.ts";
+import { listText, nameText } from "../base/words.ts";
 
 export const STATE_PHRASES: Readonly<Record<StateName, string>> = {
   peak: "at the peak of the traffic",

@@ -1,18 +1,18 @@
 /** Puts the diagnoses of bad states into words, for the summary and for diagnoses.csv. */
 
-import { needsAttention } from "../assessment/judgement/run-conditions.js";
-import { type BadState, impliesFailure, isAboutRollout } from "../base/metrics/bad-states.js";
-import { CAUSES, type ConditionRow } from "../base/metrics/conditions.js";
-import type { ObjectLines } from "../base/metrics/settings.js";
-import { durationText } from "../base/units/duration-text.js";
-import type { Micros } from "../base/units/time.js";
-import { capitalised, countText, subjectText } from "../base/words.js";
-import { diagnoseStates, rootCauseOf } from "../outages/diagnosis/states.js";
-import type { DiagnosedRun, Root, StateDiagnosis } from "../outages/diagnosis/types.js";
-import { adviceFor } from "../remedies/list/list.js";
-import { locationText } from "./causes.js";
-import { inCluster } from "./condition-sentences.js";
-import { causeText, chainText } from "./phrases/roots.js";
+import { needsAttention } from "../assessment/judgement/run-conditions.ts";
+import { type BadState, impliesFailure, isAboutRollout } from "../base/metrics/bad-states.ts";
+import { CAUSES, type ConditionRow } from "../base/metrics/conditions.ts";
+import type { ObjectLines } from "../base/metrics/settings.ts";
+import { durationText } from "../base/units/duration-text.ts";
+import type { Micros } from "../base/units/time.ts";
+import { capitalised, countText, subjectText } from "../base/words.ts";
+import { diagnoseStates, rootCauseOf } from "../outages/diagnosis/states.ts";
+import type { DiagnosedRun, Root, StateDiagnosis } from "../outages/diagnosis/types.ts";
+import { adviceFor } from "../remedies/list/list.ts";
+import { locationText } from "./causes.ts";
+import { inCluster } from "./condition-sentences.ts";
+import { causeText, chainText } from "./phrases/roots.ts";
 
 /** A bad state with its cause. The texts are full sentences, or "". */
 export interface ExplainedState {

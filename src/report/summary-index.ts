@@ -1,6 +1,6 @@
 /** Looks up the rows of summary.csv. The `owner` of a row is its policy, or in an EtcdStudy its variant. */
 
-import type { SummaryRow } from "../experiments/statistics/summary.js";
+import type { SummaryRow } from "../experiments/statistics/summary.ts";
 
 export class SummaryIndex {
   readonly #byMetric: ReadonlyMap<string, readonly SummaryRow[]>;

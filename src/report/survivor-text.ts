@@ -1,17 +1,17 @@
 /** Says whether the remaining nodes hold the workloads, and whether the survivors carry the load (assessment/survivors.ts). */
 
-import { CAPACITY_MIN } from "../assessment/simplifications/busy-limit.js";
-import { overloadWeightOf } from "../assessment/survivors.js";
-import { amountText, percentText } from "../base/metrics/metric-text.js";
-import { type Bottleneck, fractionText } from "../base/metrics/remaining-capacity.js";
-import { secondsText } from "../base/units/duration-text.js";
-import { capitalised, inClustersText, listText, nameText } from "../base/words.js";
-import type { LoadAnswer } from "../outages/survivor-types.js";
-import type { CarriedLoad } from "../outages/timeline-types.js";
-import type { FailureOutcome } from "../outages/types.js";
-import { STATE_PHRASES } from "./state-text.js";
-import { whenText } from "./summary/objective-text.js";
-import type { Summary } from "./summary/types.js";
+import { CAPACITY_MIN } from "../assessment/simplifications/busy-limit.ts";
+import { overloadWeightOf } from "../assessment/survivors.ts";
+import { amountText, percentText } from "../base/metrics/metric-text.ts";
+import { type Bottleneck, fractionText } from "../base/metrics/remaining-capacity.ts";
+import { secondsText } from "../base/units/duration-text.ts";
+import { capitalised, inClustersText, listText, nameText } from "../base/words.ts";
+import type { LoadAnswer } from "../outages/survivor-types.ts";
+import type { CarriedLoad } from "../outages/timeline-types.ts";
+import type { FailureOutcome } from "../outages/types.ts";
+import { STATE_PHRASES } from "./state-text.ts";
+import { whenText } from "./summary/objective-text.ts";
+import type { Summary } from "./summary/types.ts";
 
 /** From this use of the CPU requests on, a reader would take the figure for an overload. */
 const LOOKS_OVERLOADED = 0.9;

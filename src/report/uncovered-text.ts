@@ -1,17 +1,17 @@
 /** Names the failures and the called Services that no objective covers. They must not be overlooked, whatever the label is. */
 
-import type { Reason } from "../assessment/judgement/reasons.js";
-import type { FailureClass } from "../base/failures/failure-selectors.js";
-import { counted } from "../base/text-table.js";
-import { type TopologyTerms, termFor } from "../base/topology-terms.js";
-import { secondsText } from "../base/units/duration-text.js";
-import { listText, nameText } from "../base/words.js";
-import { hasLostData } from "../outages/data-losses.js";
-import { moreLossFirst, slowerRowFirst } from "../outages/failure-effects.js";
-import type { CalleeOutage, FailureOutcome, RecoveryTable } from "../outages/types.js";
-import { classNoun, failureCount } from "./failure-groups.js";
-import { rpoCell, rtoCell } from "./recovery-text.js";
-import { whenText } from "./summary/objective-text.js";
+import type { Reason } from "../assessment/judgement/reasons.ts";
+import type { FailureClass } from "../base/failures/failure-selectors.ts";
+import { counted } from "../base/text-table.ts";
+import { type TopologyTerms, termFor } from "../base/topology-terms.ts";
+import { secondsText } from "../base/units/duration-text.ts";
+import { listText, nameText } from "../base/words.ts";
+import { hasLostData } from "../outages/data-losses.ts";
+import { moreLossFirst, slowerRowFirst } from "../outages/failure-effects.ts";
+import type { CalleeOutage, FailureOutcome, RecoveryTable } from "../outages/types.ts";
+import { classNoun, failureCount } from "./failure-groups.ts";
+import { rpoCell, rtoCell } from "./recovery-text.ts";
+import { whenText } from "./summary/objective-text.ts";
 
 const GROUPS_MAX = 3;
 const CALLEES_MAX = 3;

@@ -1,7 +1,7 @@
 /** Words the result of the search for the worst case. */
 
-import type { ScheduleMiss } from "../assessment/worst-case/schedule-trials.js";
-import { harmText } from "./phrases/harms.js";
+import type { ScheduleMiss } from "../assessment/worst-case/schedule-trials.ts";
+import { harmText } from "./phrases/harms.ts";
 
 /** Says which objective or requirement a failure schedule misses, and by how much. */
 export function scheduleMissText(miss: ScheduleMiss): string {

@@ -9,10 +9,10 @@
  * `redis`, `ingress-nginx` and every unknown chart never are.
  */
 
-import type { YamlDocument } from "../kube/read/yaml-document.js";
-import { namespaceOf, textAt } from "./deployers/context.js";
-import { isWorkloadKind } from "./environments.js";
-import type { ChartSource } from "./types.js";
+import type { YamlDocument } from "../kube/read/yaml-document.ts";
+import { namespaceOf, textAt } from "./deployers/context.ts";
+import { isWorkloadKind } from "./environments.ts";
+import type { ChartSource } from "./types.ts";
 
 const ADD_ON_CHARTS: ReadonlySet<string> = new Set([
   // Metrics, logs and dashboards. The charts that feed an autoscaler, such as metrics-server, are not among them.

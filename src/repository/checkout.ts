@@ -1,17 +1,17 @@
 /** The repository on the disk, and the programs that render it. The web page replaces this module with a shim. */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { isAbsolute, posix, resolve, sep } from "node:path";
-import type { FileSource } from "../kube/read/file-source.js";
-import { attempt } from "../kube/read/files.js";
-import { isKustomization } from "../kube/read/unrendered-sources.js";
-import { repositoryName } from "./deployers/context.js";
-import { ENVIRONMENTS_FOLDER, environmentOfPath } from "./discovery/names.js";
-import { commonFolder, isInside } from "./discovery/walk.js";
-import { hiddenFiles } from "./fixes/hidden-files.js";
-import { SourceFiles } from "./fixes/source-files.js";
-import { type Checkout, checkoutInMemory } from "./in-memory.js";
-import { createRenderer, type RendererOptions } from "./render/renderer.js";
-import { Disk, remembered } from "./render/repository-files.js";
+import type { FileSource } from "../kube/read/file-source.ts";
+import { attempt } from "../kube/read/files.ts";
+import { isKustomization } from "../kube/read/unrendered-sources.ts";
+import { repositoryName } from "./deployers/context.ts";
+import { ENVIRONMENTS_FOLDER, environmentOfPath } from "./discovery/names.ts";
+import { commonFolder, isInside } from "./discovery/walk.ts";
+import { hiddenFiles } from "./fixes/hidden-files.ts";
+import { SourceFiles } from "./fixes/source-files.ts";
+import { type Checkout, checkoutInMemory } from "./in-memory.ts";
+import { createRenderer, type RendererOptions } from "./render/renderer.ts";
+import { Disk, remembered } from "./render/repository-files.ts";
 
 /** `folders` are the checked folders, and those of the checked files. `values` are the files of `--values`. */
 export function openCheckout(

@@ -1,8 +1,8 @@
 /** Finds the values without which a chart cannot be rendered, by giving them placeholders one after another. */
-import { mappingAt, withValue } from "../base/units/plain-data.js";
-import type { Mapping } from "../kube/read/operators/manifest.js";
-import { mayDecideFindings, PLACEHOLDER } from "./render/placeholders.js";
-import type { ChartSource, Render, Rendered } from "./types.js";
+import { mappingAt, withValue } from "../base/units/plain-data.ts";
+import type { Mapping } from "../kube/read/operators/manifest.ts";
+import { mayDecideFindings, PLACEHOLDER } from "./render/placeholders.ts";
+import type { ChartSource, Render, Rendered } from "./types.ts";
 
 const RENDERS_MAX = 60;
 const PORT_PLACEHOLDER = 8080;

@@ -1,20 +1,20 @@
 /** What the releases of one environment put into their cluster, and what is missing from that. */
 
-import type { Omission, OmissionType } from "../base/problem.js";
-import { isDeepEqual, isMapping } from "../base/units/plain-data.js";
-import { isMeshObject } from "../kube/api/meshes.js";
-import { Field } from "../kube/read/field.js";
-import { omissionAt, omittedPath } from "../kube/read/omissions.js";
-import { Problems } from "../kube/read/problems.js";
-import type { YamlDocument } from "../kube/read/yaml-document.js";
-import { workloadKindOf } from "../kube/rules/workload-kinds.js";
-import { keyOfManifest } from "../remedies/manifests/edits.js";
-import { isManifest } from "../scenario/init/manifests.js";
-import { textAt } from "./deployers/context.js";
-import { readerOf } from "./deployers/registry.js";
-import { isWorkloadKind, sourceFolder } from "./environments.js";
-import { type Blocked, uncheckedDeployer } from "./expand.js";
-import type { Release } from "./types.js";
+import type { Omission, OmissionType } from "../base/problem.ts";
+import { isDeepEqual, isMapping } from "../base/units/plain-data.ts";
+import { isMeshObject } from "../kube/api/meshes.ts";
+import { Field } from "../kube/read/field.ts";
+import { omissionAt, omittedPath } from "../kube/read/omissions.ts";
+import { Problems } from "../kube/read/problems.ts";
+import type { YamlDocument } from "../kube/read/yaml-document.ts";
+import { workloadKindOf } from "../kube/rules/workload-kinds.ts";
+import { keyOfManifest } from "../remedies/manifests/edits.ts";
+import { isManifest } from "../scenario/init/manifests.ts";
+import { textAt } from "./deployers/context.ts";
+import { readerOf } from "./deployers/registry.ts";
+import { isWorkloadKind, sourceFolder } from "./environments.ts";
+import { type Blocked, uncheckedDeployer } from "./expand.ts";
+import type { Release } from "./types.ts";
 
 export interface Deployed {
   /** Each object once, without the deployers. */

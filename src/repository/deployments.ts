@@ -6,19 +6,19 @@
  * studies, and the writer of fixes to learn which other environments a file serves.
  */
 import { posix } from "node:path";
-import { isDeepEqual, valueAt } from "../base/units/plain-data.js";
-import { isKustomization } from "../kube/read/unrendered-sources.js";
-import { deployersIn } from "./deployers/registry.js";
-import { valuesFilesIn } from "./discovery/chart-roots.js";
-import { environmentOfPath } from "./discovery/names.js";
-import type { Scan } from "./discovery/scan.js";
-import { isLoadTest, isOtherStage } from "./discovery/stages.js";
-import { isSamePath } from "./discovery/walk.js";
-import { nameOf, sourceFolder } from "./environments.js";
-import { rootOf } from "./fixes/verify.js";
-import type { Checkout } from "./in-memory.js";
-import { type RenderedRepository, renderRepository } from "./repository.js";
-import type { Deployer, Environment, Release, Source } from "./types.js";
+import { isDeepEqual, valueAt } from "../base/units/plain-data.ts";
+import { isKustomization } from "../kube/read/unrendered-sources.ts";
+import { deployersIn } from "./deployers/registry.ts";
+import { valuesFilesIn } from "./discovery/chart-roots.ts";
+import { environmentOfPath } from "./discovery/names.ts";
+import type { Scan } from "./discovery/scan.ts";
+import { isLoadTest, isOtherStage } from "./discovery/stages.ts";
+import { isSamePath } from "./discovery/walk.ts";
+import { nameOf, sourceFolder } from "./environments.ts";
+import { rootOf } from "./fixes/verify.ts";
+import type { Checkout } from "./in-memory.ts";
+import { type RenderedRepository, renderRepository } from "./repository.ts";
+import type { Deployer, Environment, Release, Source } from "./types.ts";
 
 /** A release of a deployer, with the environment in which it runs. */
 export interface DeployedRelease {

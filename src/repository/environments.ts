@@ -5,19 +5,19 @@
  * evidence, so it does not part a workload from its PodDisruptionBudget.
  */
 import { posix } from "node:path";
-import { sortTexts } from "../base/units/lists.js";
-import { workloadKindOf } from "../kube/rules/workload-kinds.js";
-import { namespaceOf, textAt } from "./deployers/context.js";
-import { COMMON, valuesFilesIn } from "./discovery/chart-roots.js";
+import { sortTexts } from "../base/units/lists.ts";
+import { workloadKindOf } from "../kube/rules/workload-kinds.ts";
+import { namespaceOf, textAt } from "./deployers/context.ts";
+import { COMMON, valuesFilesIn } from "./discovery/chart-roots.ts";
 import {
   ENVIRONMENTS_FOLDER,
   environmentOfPath,
   environmentOfValues,
   isStageName,
-} from "./discovery/names.js";
-import { commonFolder, isInside } from "./discovery/walk.js";
-import type { Tree } from "./expand.js";
-import type { Environment, Release, Source } from "./types.js";
+} from "./discovery/names.ts";
+import { commonFolder, isInside } from "./discovery/walk.ts";
+import type { Tree } from "./expand.ts";
+import type { Environment, Release, Source } from "./types.ts";
 
 const EXAMPLES_FOLDER = /(?:^|\/)(?:docs?|examples?|samples?)(?:\/|$)/i;
 

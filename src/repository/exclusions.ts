@@ -4,17 +4,17 @@
  */
 
 import { posix } from "node:path";
-import { PRODUCTION } from "../base/check/production-name.js";
-import type { Exclusion } from "../base/check/review.js";
-import { namePattern } from "../base/name-pattern.js";
-import { workloadKindOf } from "../kube/rules/workload-kinds.js";
-import { type RepositoryLayout, textAt } from "./deployers/context.js";
-import { valuesFilesIn } from "./discovery/chart-roots.js";
-import { environmentOfPath, environmentOfValues } from "./discovery/names.js";
-import { undeployedRoots } from "./discovery/not-deployed.js";
-import type { Scan } from "./discovery/scan.js";
-import { differOnlyInStage, hasOtherStage, isExample, isOtherStage } from "./discovery/stages.js";
-import { commonFolder, isInside } from "./discovery/walk.js";
+import { PRODUCTION } from "../base/check/production-name.ts";
+import type { Exclusion } from "../base/check/review.ts";
+import { namePattern } from "../base/name-pattern.ts";
+import { workloadKindOf } from "../kube/rules/workload-kinds.ts";
+import { type RepositoryLayout, textAt } from "./deployers/context.ts";
+import { valuesFilesIn } from "./discovery/chart-roots.ts";
+import { environmentOfPath, environmentOfValues } from "./discovery/names.ts";
+import { undeployedRoots } from "./discovery/not-deployed.ts";
+import type { Scan } from "./discovery/scan.ts";
+import { differOnlyInStage, hasOtherStage, isExample, isOtherStage } from "./discovery/stages.ts";
+import { commonFolder, isInside } from "./discovery/walk.ts";
 import {
   isCompanionKind,
   isWorkloadKind,
@@ -22,10 +22,10 @@ import {
   namespacesOf,
   sourceFolder,
   sourcePath,
-} from "./environments.js";
-import type { Tree } from "./expand.js";
-import { lineageOf } from "./fixes/verify.js";
-import type { Environment, Release } from "./types.js";
+} from "./environments.ts";
+import type { Tree } from "./expand.ts";
+import { lineageOf } from "./fixes/verify.ts";
+import type { Environment, Release } from "./types.ts";
 
 export type ExclusionOf = (release: Release) => Exclusion | undefined;
 

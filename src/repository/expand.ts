@@ -1,11 +1,11 @@
 /** Renders a source, and then every source that its deployers name. */
-import type { Omission } from "../base/problem.js";
-import { isDeepEqual, mappingAt } from "../base/units/plain-data.js";
-import { Field } from "../kube/read/field.js";
-import { omissionAt } from "../kube/read/omissions.js";
-import { Problems } from "../kube/read/problems.js";
-import type { YamlDocument } from "../kube/read/yaml-document.js";
-import { completedValues } from "./completed-values.js";
+import type { Omission } from "../base/problem.ts";
+import { isDeepEqual, mappingAt } from "../base/units/plain-data.ts";
+import { Field } from "../kube/read/field.ts";
+import { omissionAt } from "../kube/read/omissions.ts";
+import { Problems } from "../kube/read/problems.ts";
+import type { YamlDocument } from "../kube/read/yaml-document.ts";
+import { completedValues } from "./completed-values.ts";
 import {
   type DeployerContext,
   type Deployment,
@@ -13,11 +13,11 @@ import {
   type Obstacle,
   type RepositoryLayout,
   textAt,
-} from "./deployers/context.js";
-import { unappliedFields } from "./deployers/fields.js";
-import { readerOf } from "./deployers/registry.js";
-import { isInside } from "./discovery/walk.js";
-import type { Release, Render, Rendered, Source } from "./types.js";
+} from "./deployers/context.ts";
+import { unappliedFields } from "./deployers/fields.ts";
+import { readerOf } from "./deployers/registry.ts";
+import { isInside } from "./discovery/walk.ts";
+import type { Release, Render, Rendered, Source } from "./types.ts";
 
 /** A chart can generate a new Application for itself each time it is rendered, so the tree needs an end. */
 const RELEASES_MAX = 5_000;

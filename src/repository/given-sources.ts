@@ -1,21 +1,21 @@
 /** The sources that the user names, in seatrial.yaml or with Helm's options. They replace the search for sources. */
 import { posix } from "node:path";
-import { fail } from "../base/assert.js";
-import { BadInput } from "../experiments/input/bad-input.js";
-import { Field } from "../kube/read/field.js";
-import type { FileSource } from "../kube/read/file-source.js";
-import { expandPaths } from "../kube/read/files.js";
-import { Problems } from "../kube/read/problems.js";
-import { isKustomization } from "../kube/read/unrendered-sources.js";
-import type { YamlDocument, YamlPath } from "../kube/read/yaml-document.js";
-import type { WrittenSource } from "../scenario/schema/check-sources.js";
-import { isLinkOut } from "./checkout.js";
-import { parseValues } from "./deployers/context.js";
-import { chartDefaults } from "./discovery/chart-roots.js";
-import { normalised, type Scan } from "./discovery/scan.js";
-import { isInside } from "./discovery/walk.js";
-import type { Checkout } from "./in-memory.js";
-import type { Source, Values, WrittenField } from "./types.js";
+import { fail } from "../base/assert.ts";
+import { BadInput } from "../experiments/input/bad-input.ts";
+import { Field } from "../kube/read/field.ts";
+import type { FileSource } from "../kube/read/file-source.ts";
+import { expandPaths } from "../kube/read/files.ts";
+import { Problems } from "../kube/read/problems.ts";
+import { isKustomization } from "../kube/read/unrendered-sources.ts";
+import type { YamlDocument, YamlPath } from "../kube/read/yaml-document.ts";
+import type { WrittenSource } from "../scenario/schema/check-sources.ts";
+import { isLinkOut } from "./checkout.ts";
+import { parseValues } from "./deployers/context.ts";
+import { chartDefaults } from "./discovery/chart-roots.ts";
+import { normalised, type Scan } from "./discovery/scan.ts";
+import { isInside } from "./discovery/walk.ts";
+import type { Checkout } from "./in-memory.ts";
+import type { Source, Values, WrittenField } from "./types.ts";
 
 export interface GivenSource {
   readonly source: Source;

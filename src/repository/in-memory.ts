@@ -1,12 +1,12 @@
 /** A repository whose files are not on a disk, as in the web page. No program can render it. */
 
-import type { FileSource } from "../kube/read/file-source.js";
-import type { EditOptions } from "../remedies/manifests/in-place.js";
-import type { Blocked } from "./expand.js";
-import type { SourceFiles } from "./fixes/source-files.js";
-import { MissingProgram } from "./render/failure.js";
-import { plainRenderer } from "./render/plain.js";
-import type { EditedTexts, Render } from "./types.js";
+import type { FileSource } from "../kube/read/file-source.ts";
+import type { EditOptions } from "../remedies/manifests/in-place.ts";
+import type { Blocked } from "./expand.ts";
+import type { SourceFiles } from "./fixes/source-files.ts";
+import { MissingProgram } from "./render/failure.ts";
+import { plainRenderer } from "./render/plain.ts";
+import type { EditedTexts, Render } from "./types.ts";
 
 export interface Checkout {
   readonly root: string;

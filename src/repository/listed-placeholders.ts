@@ -1,13 +1,13 @@
 /** A placeholder in seatrial.yaml overrides all values files, so it applies only while the chart cannot do without it. */
-import { mappingAt } from "../base/units/plain-data.js";
-import { listText } from "../base/words.js";
-import type { Warn } from "../experiments/input/bad-input.js";
-import { formatPath } from "../kube/read/field.js";
-import type { Mapping } from "../kube/read/operators/manifest.js";
-import { withoutValue } from "../remedies/manifests/edits.js";
-import { entriesBelow } from "./fixes/data.js";
-import { PLACEHOLDER } from "./render/placeholders.js";
-import type { Render, Source } from "./types.js";
+import { mappingAt } from "../base/units/plain-data.ts";
+import { listText } from "../base/words.ts";
+import type { Warn } from "../experiments/input/bad-input.ts";
+import { formatPath } from "../kube/read/field.ts";
+import type { Mapping } from "../kube/read/operators/manifest.ts";
+import { withoutValue } from "../remedies/manifests/edits.ts";
+import { entriesBelow } from "./fixes/data.ts";
+import { PLACEHOLDER } from "./render/placeholders.ts";
+import type { Render, Source } from "./types.ts";
 
 /** The remaining placeholders may decide a finding, so they get a warning. */
 export async function withNeededPlaceholders(source: Source, render: Render, warn: Warn): Promise<Source> {

@@ -1,26 +1,26 @@
 /** Renders what a repository deploys, and accounts for the rest. */
 
 import { posix } from "node:path";
-import type { Omission } from "../base/problem.js";
-import { repositoriesIn } from "./deployers/registry.js";
-import { valuesFilesIn } from "./discovery/chart-roots.js";
-import { discover, filesOfRelease } from "./discovery/discover.js";
-import { type MissedProduction, missedProduction } from "./discovery/missed-production.js";
-import type { Scan } from "./discovery/scan.js";
+import type { Omission } from "../base/problem.ts";
+import { repositoriesIn } from "./deployers/registry.ts";
+import { valuesFilesIn } from "./discovery/chart-roots.ts";
+import { discover, filesOfRelease } from "./discovery/discover.ts";
+import { type MissedProduction, missedProduction } from "./discovery/missed-production.ts";
+import type { Scan } from "./discovery/scan.ts";
 import {
   includedProductionTrees,
   withoutExampleDeployers,
   withoutWrappers,
-} from "./discovery/scenario-search.js";
-import { withoutTestData } from "./discovery/test-data.js";
-import { remarkOn, unlistedSources, unusedFiles, unusedPart } from "./discovery/unused.js";
-import { isInside } from "./discovery/walk.js";
-import { environmentsOf, sourceFolder, sourcePath } from "./environments.js";
-import { exclusionFinder, withExclusions } from "./exclusions.js";
-import { type Blocked, expand, type Tree } from "./expand.js";
-import type { GivenSource } from "./given-sources.js";
-import type { Checkout } from "./in-memory.js";
-import type { EditedTexts, Release, Render, Repository, Source } from "./types.js";
+} from "./discovery/scenario-search.ts";
+import { withoutTestData } from "./discovery/test-data.ts";
+import { remarkOn, unlistedSources, unusedFiles, unusedPart } from "./discovery/unused.ts";
+import { isInside } from "./discovery/walk.ts";
+import { environmentsOf, sourceFolder, sourcePath } from "./environments.ts";
+import { exclusionFinder, withExclusions } from "./exclusions.ts";
+import { type Blocked, expand, type Tree } from "./expand.ts";
+import type { GivenSource } from "./given-sources.ts";
+import type { Checkout } from "./in-memory.ts";
+import type { EditedTexts, Release, Render, Repository, Source } from "./types.ts";
 
 export interface RepositoryOptions {
   readonly checkout: Checkout;

@@ -10,36 +10,36 @@
  */
 
 import { posix } from "node:path";
-import { present } from "../base/assert.js";
-import type { Omission } from "../base/problem.js";
-import { isMapping, valueAt } from "../base/units/plain-data.js";
-import { listText } from "../base/words.js";
-import { formatPath } from "../kube/read/field.js";
-import type { FileSource, Rendering, RenderingProblem } from "../kube/read/file-source.js";
-import { isRemoteReference } from "../kube/read/unrendered-sources.js";
-import type { YamlDocument } from "../kube/read/yaml-document.js";
-import { renderingOf, sourceEntries } from "../scenario/rendered-sources.js";
-import type { ScenarioFile } from "../scenario/scenario.js";
-import type { WrittenSource } from "../scenario/schema/check-sources.js";
-import { isUnrelatedAddOn } from "./add-ons.js";
-import { openCheckout } from "./checkout.js";
-import { blockedInto, deployedBy, hasWorkloads } from "./deployed.js";
-import { adviceOnRemoteChart, textAt } from "./deployers/context.js";
-import { readerOf } from "./deployers/registry.js";
-import { valuesFilesIn } from "./discovery/chart-roots.js";
-import { filesOfRelease } from "./discovery/discover.js";
-import { normalised, scan } from "./discovery/scan.js";
-import { commonFolder, isInside } from "./discovery/walk.js";
-import { sourceFolder } from "./environments.js";
-import { uncheckedDeployer } from "./expand.js";
-import { entriesBelow } from "./fixes/data.js";
-import { lineageOf } from "./fixes/verify.js";
-import { type GivenSource, writtenSource } from "./given-sources.js";
-import { withNeededPlaceholders } from "./listed-placeholders.js";
-import { PLACEHOLDER } from "./render/placeholders.js";
-import { remembered } from "./render/repository-files.js";
-import { type RenderedRepository, renderRepository } from "./repository.js";
-import type { Release, Source, WrittenField } from "./types.js";
+import { present } from "../base/assert.ts";
+import type { Omission } from "../base/problem.ts";
+import { isMapping, valueAt } from "../base/units/plain-data.ts";
+import { listText } from "../base/words.ts";
+import { formatPath } from "../kube/read/field.ts";
+import type { FileSource, Rendering, RenderingProblem } from "../kube/read/file-source.ts";
+import { isRemoteReference } from "../kube/read/unrendered-sources.ts";
+import type { YamlDocument } from "../kube/read/yaml-document.ts";
+import { renderingOf, sourceEntries } from "../scenario/rendered-sources.ts";
+import type { ScenarioFile } from "../scenario/scenario.ts";
+import type { WrittenSource } from "../scenario/schema/check-sources.ts";
+import { isUnrelatedAddOn } from "./add-ons.ts";
+import { openCheckout } from "./checkout.ts";
+import { blockedInto, deployedBy, hasWorkloads } from "./deployed.ts";
+import { adviceOnRemoteChart, textAt } from "./deployers/context.ts";
+import { readerOf } from "./deployers/registry.ts";
+import { valuesFilesIn } from "./discovery/chart-roots.ts";
+import { filesOfRelease } from "./discovery/discover.ts";
+import { normalised, scan } from "./discovery/scan.ts";
+import { commonFolder, isInside } from "./discovery/walk.ts";
+import { sourceFolder } from "./environments.ts";
+import { uncheckedDeployer } from "./expand.ts";
+import { entriesBelow } from "./fixes/data.ts";
+import { lineageOf } from "./fixes/verify.ts";
+import { type GivenSource, writtenSource } from "./given-sources.ts";
+import { withNeededPlaceholders } from "./listed-placeholders.ts";
+import { PLACEHOLDER } from "./render/placeholders.ts";
+import { remembered } from "./render/repository-files.ts";
+import { type RenderedRepository, renderRepository } from "./repository.ts";
+import type { Release, Source, WrittenField } from "./types.ts";
 
 /** An entry of `workload.manifests` that was rendered. Each of its `documents` is one of those of a release. */
 export interface ScenarioSource extends Rendering {

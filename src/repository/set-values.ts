@@ -1,6 +1,6 @@
 /** Reads the argument of Helm's `--set` as values, with the grammar of helm.sh/helm/v3/pkg/strvals. */
-import { listAt, valueAt, withValue } from "../base/units/plain-data.js";
-import type { YamlPath } from "../kube/read/yaml-document.js";
+import { listAt, valueAt, withValue } from "../base/units/plain-data.ts";
+import type { YamlPath } from "../kube/read/yaml-document.ts";
 
 /** A backslash escapes the next character. A comma ends an assignment, unless it is in a list such as `{a,b}`. */
 const ASSIGNMENT = /((?:\\.|[^\\=,])+)=(?:\{((?:\\.|[^\\}])*)\}|((?:\\.|[^\\,])*))/gs;

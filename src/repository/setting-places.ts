@@ -3,13 +3,13 @@
  * base, or else the template. For example, `spec.replicas` of the Deployment `web` is line 3 of values-production.yaml,
  * which has the value `replicaCount`.
  */
-import type { OpenedScenario } from "../experiments/input/open-scenario.js";
-import type { YamlPath } from "../kube/read/yaml-document.js";
-import { relativePath } from "../scenario/paths.js";
-import type { Need, Place } from "./fixes/origins.js";
-import { trace } from "./fixes/trace.js";
-import { lineageOf } from "./fixes/verify.js";
-import { type ScenarioSource, scenarioSources } from "./scenario-sources.js";
+import type { OpenedScenario } from "../experiments/input/open-scenario.ts";
+import type { YamlPath } from "../kube/read/yaml-document.ts";
+import { relativePath } from "../scenario/paths.ts";
+import type { Need, Place } from "./fixes/origins.ts";
+import { trace } from "./fixes/trace.ts";
+import { lineageOf } from "./fixes/verify.ts";
+import { type ScenarioSource, scenarioSources } from "./scenario-sources.ts";
 
 export interface RenderedField {
   /** A field of any document that was not rendered gets no place. */

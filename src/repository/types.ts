@@ -4,11 +4,11 @@
  * relative to the current folder like the paths that the user gave.
  */
 
-import type { Location } from "../base/check/result.js";
-import type { Exclusion } from "../base/check/review.js";
-import type { Omission } from "../base/problem.js";
-import type { Mapping } from "../kube/read/operators/manifest.js";
-import type { YamlDocument, YamlPath } from "../kube/read/yaml-document.js";
+import type { Location } from "../base/check/result.ts";
+import type { Exclusion } from "../base/check/review.ts";
+import type { Omission } from "../base/problem.ts";
+import type { Mapping } from "../kube/read/operators/manifest.ts";
+import type { YamlDocument, YamlPath } from "../kube/read/yaml-document.ts";
 
 export type Source = ChartSource | KustomizationSource | ManifestsSource;
 

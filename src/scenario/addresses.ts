@@ -5,12 +5,12 @@ import {
   checkPlan,
   NODE_MASK_DEFAULT,
   type UsedRange,
-} from "../cluster/container-network/rules/addresses/plan.js";
-import { type Family, readRange } from "../cluster/container-network/rules/addresses/range.js";
-import type { Problems } from "../kube/read/problems.js";
-import { flag, optional } from "./fields.js";
-import { locationName, name, wholeNumber } from "./scalars.js";
-import { addProblem, type Place } from "./shape.js";
+} from "../cluster/container-network/rules/addresses/plan.ts";
+import { type Family, readRange } from "../cluster/container-network/rules/addresses/range.ts";
+import type { Problems } from "../kube/read/problems.ts";
+import { flag, optional } from "./fields.ts";
+import { locationName, name, wholeNumber } from "./scalars.ts";
+import { addProblem, type Place } from "./shape.ts";
 
 const range = z
   .string({ error: 'expected a CIDR range such as "10.244.0.0/16"' })

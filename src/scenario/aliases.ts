@@ -4,11 +4,11 @@
  * and the code use.
  */
 import { z } from "zod";
-import type { TopologyTerms } from "../base/topology-terms.js";
-import { oncePerObject } from "../base/units/once-per-object.js";
-import type { YamlPath } from "../kube/read/yaml-document.js";
-import { alternativesOf, fieldsOf, mapData, type Schemas, schemasBelow } from "./schema-walk.js";
-import { replaceWord, storedKey, storedValue } from "./spellings.js";
+import type { TopologyTerms } from "../base/topology-terms.ts";
+import { oncePerObject } from "../base/units/once-per-object.ts";
+import type { YamlPath } from "../kube/read/yaml-document.ts";
+import { alternativesOf, fieldsOf, mapData, type Schemas, schemasBelow } from "./schema-walk.ts";
+import { replaceWord, storedKey, storedValue } from "./spellings.ts";
 
 /** A field that appears twice in one YAML mapping under different spellings, such as `zone` and `centre`. */
 export interface DuplicateField {

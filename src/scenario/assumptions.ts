@@ -8,15 +8,15 @@
  * none is.
  */
 
-import type { Assumption } from "../base/assumption.js";
-import { isDeepEqual, valueAt } from "../base/units/plain-data.js";
-import type { Problems } from "../kube/read/problems.js";
-import type { YamlPath } from "../kube/read/yaml-document.js";
-import { inventedRates } from "./invented-rates.js";
-import { shownPath } from "./paths.js";
-import type { ScenarioSpec } from "./schema/scenario.js";
-import { addProblem, type Place } from "./shape.js";
-import { pathAsWritten } from "./spellings.js";
+import type { Assumption } from "../base/assumption.ts";
+import { isDeepEqual, valueAt } from "../base/units/plain-data.ts";
+import type { Problems } from "../kube/read/problems.ts";
+import type { YamlPath } from "../kube/read/yaml-document.ts";
+import { inventedRates } from "./invented-rates.ts";
+import { shownPath } from "./paths.ts";
+import type { ScenarioSpec } from "./schema/scenario.ts";
+import { addProblem, type Place } from "./shape.ts";
+import { pathAsWritten } from "./spellings.ts";
 
 type Marks = Pick<
   Assumption,

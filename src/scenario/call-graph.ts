@@ -1,18 +1,18 @@
 /** Checks the graph of `workload.calls`: its cycles, and the workloads that requests reach along it. */
-import { listText, nameText } from "../base/words.js";
-import { RETURN_RATIO_MAX, returnRatios } from "../cluster/discovery/rules/call-cycles.js";
-import type { CallModel, DiscoveryModel } from "../cluster/discovery/rules/model.js";
-import type { Model } from "../cluster/model/model.js";
-import type { TrafficModel } from "../cluster/model/network.js";
-import { workloadsBehind } from "../cluster/model/request-rates.js";
-import { Problems } from "../kube/read/problems.js";
-import { calledWebhooks } from "../kube/rules/pod-webhooks.js";
-import { subjectOf } from "../kube/rules/workload-kinds.js";
-import { addAssumption, KEY } from "./assumptions.js";
-import { type ScenarioObjects, workloadsNamed } from "./compile/objects.js";
-import type { ScenarioSpec } from "./schema/scenario.js";
-import type { WorkloadInput } from "./schema/workload.js";
-import { addProblem, type Place, placeBelow } from "./shape.js";
+import { listText, nameText } from "../base/words.ts";
+import { RETURN_RATIO_MAX, returnRatios } from "../cluster/discovery/rules/call-cycles.ts";
+import type { CallModel, DiscoveryModel } from "../cluster/discovery/rules/model.ts";
+import type { Model } from "../cluster/model/model.ts";
+import type { TrafficModel } from "../cluster/model/network.ts";
+import { workloadsBehind } from "../cluster/model/request-rates.ts";
+import { Problems } from "../kube/read/problems.ts";
+import { calledWebhooks } from "../kube/rules/pod-webhooks.ts";
+import { subjectOf } from "../kube/rules/workload-kinds.ts";
+import { addAssumption, KEY } from "./assumptions.ts";
+import { type ScenarioObjects, workloadsNamed } from "./compile/objects.ts";
+import type { ScenarioSpec } from "./schema/scenario.ts";
+import type { WorkloadInput } from "./schema/workload.ts";
+import { addProblem, type Place, placeBelow } from "./shape.ts";
 
 /** Returns whether the calls form a cycle, and reports the first one that too many requests keep going round. */
 export function checkCycles(

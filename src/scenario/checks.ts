@@ -3,26 +3,26 @@
  * manifests are in compile/.
  */
 
-import { DISK_SCOPES, FAILURE_KIND_NAMES, FAILURE_KINDS, hasTrait } from "../base/failures/failure-kinds.js";
-import { SECOND } from "../base/units/time.js";
-import type { WarningKind } from "../base/warnings.js";
-import { mean } from "../engine/variates.js";
-import type { Problems } from "../kube/read/problems.js";
-import { nodeLimitText, SIMULATION_LIMITS, type SizeLimits } from "../kube/read/size-limits.js";
-import type { YamlPath } from "../kube/read/yaml-document.js";
-import { declaredMetricsOf } from "./declared-metrics.js";
-import { ETCD_DEFAULTS, SCENARIO_DEFAULTS } from "./defaults.js";
-import { PARAMETER_GROUPS } from "./failure-parameters.js";
-import { keysGiven } from "./fields.js";
-import { checkIsolation } from "./isolation-checks.js";
-import { leaderElectionProblems } from "./leader-election.js";
-import { checkMetricName, checkObjectiveFields } from "./objectives.js";
-import { checkProcurement } from "./procurement.js";
-import { durationUs, variateUs } from "./scalars.js";
-import type { FailureInput, ScopeInput } from "./schema/failures.js";
-import type { Scenario, ScenarioSpec } from "./schema/scenario.js";
-import { addProblem, type Place } from "./shape.js";
-import { unusedFields } from "./unused-fields.js";
+import { DISK_SCOPES, FAILURE_KIND_NAMES, FAILURE_KINDS, hasTrait } from "../base/failures/failure-kinds.ts";
+import { SECOND } from "../base/units/time.ts";
+import type { WarningKind } from "../base/warnings.ts";
+import { mean } from "../engine/variates.ts";
+import type { Problems } from "../kube/read/problems.ts";
+import { nodeLimitText, SIMULATION_LIMITS, type SizeLimits } from "../kube/read/size-limits.ts";
+import type { YamlPath } from "../kube/read/yaml-document.ts";
+import { declaredMetricsOf } from "./declared-metrics.ts";
+import { ETCD_DEFAULTS, SCENARIO_DEFAULTS } from "./defaults.ts";
+import { PARAMETER_GROUPS } from "./failure-parameters.ts";
+import { keysGiven } from "./fields.ts";
+import { checkIsolation } from "./isolation-checks.ts";
+import { leaderElectionProblems } from "./leader-election.ts";
+import { checkMetricName, checkObjectiveFields } from "./objectives.ts";
+import { checkProcurement } from "./procurement.ts";
+import { durationUs, variateUs } from "./scalars.ts";
+import type { FailureInput, ScopeInput } from "./schema/failures.ts";
+import type { Scenario, ScenarioSpec } from "./schema/scenario.ts";
+import { addProblem, type Place } from "./shape.ts";
+import { unusedFields } from "./unused-fields.ts";
 
 type Report = (
   path: YamlPath,

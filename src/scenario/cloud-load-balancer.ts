@@ -2,24 +2,24 @@
  * Compiles an entry point of kind `cloudLoadBalancer`. Each setting of a Service's load balancer comes from the
  * scenario, or else from the annotations of the Service and its Ingress, or else from the provider's defaults.
  */
-import type { DoubtedPart } from "../base/problem.js";
-import { SECOND } from "../base/units/time.js";
-import type { CloudSettings, EntryPointModel, HealthCheck } from "../cluster/entry-points/rules/model.js";
-import { CLOUD_PROVIDERS, type CloudProvider } from "../kube/api/cloud-providers.js";
-import type { Container } from "../kube/api/containers.js";
-import type { Labels } from "../kube/api/metadata.js";
-import type { KubernetesObject } from "../kube/api/objects.js";
-import { compileMatchLabels } from "../kube/api/selectors.js";
-import type { Service } from "../kube/api/services.js";
-import { isLoadBalancerGate } from "../kube/api/well-known.js";
-import type { Problems } from "../kube/read/problems.js";
-import { asksForCloud, cloudControllerFor, type Exposure, exposures } from "../kube/rules/exposure.js";
-import { isWorkload, subjectOf } from "../kube/rules/workload-kinds.js";
-import { addAssumption } from "./assumptions.js";
-import { CLOUD_PRODUCTS, type CloudProduct, type ProductCheck } from "./cloud-products.js";
-import { durationUs } from "./scalars.js";
-import type { EntryPointInput } from "./schema/entry-points.js";
-import { addProblem, type Place } from "./shape.js";
+import type { DoubtedPart } from "../base/problem.ts";
+import { SECOND } from "../base/units/time.ts";
+import type { CloudSettings, EntryPointModel, HealthCheck } from "../cluster/entry-points/rules/model.ts";
+import { CLOUD_PROVIDERS, type CloudProvider } from "../kube/api/cloud-providers.ts";
+import type { Container } from "../kube/api/containers.ts";
+import type { Labels } from "../kube/api/metadata.ts";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import { compileMatchLabels } from "../kube/api/selectors.ts";
+import type { Service } from "../kube/api/services.ts";
+import { isLoadBalancerGate } from "../kube/api/well-known.ts";
+import type { Problems } from "../kube/read/problems.ts";
+import { asksForCloud, cloudControllerFor, type Exposure, exposures } from "../kube/rules/exposure.ts";
+import { isWorkload, subjectOf } from "../kube/rules/workload-kinds.ts";
+import { addAssumption } from "./assumptions.ts";
+import { CLOUD_PRODUCTS, type CloudProduct, type ProductCheck } from "./cloud-products.ts";
+import { durationUs } from "./scalars.ts";
+import type { EntryPointInput } from "./schema/entry-points.ts";
+import { addProblem, type Place } from "./shape.ts";
 
 /** The AWS Load Balancer Controller and EKS Auto Mode add a readiness gate to the pods of a namespace with their label. */
 const INJECT_GATE = [

@@ -4,10 +4,10 @@
  * deregistration take, so those times are estimates. docs/reference/built-in-models.md has the sources.
  */
 
-import type { CloudProvider } from "../kube/api/cloud-providers.js";
-import type { Container } from "../kube/api/containers.js";
-import type { Labels } from "../kube/api/metadata.js";
-import type { Service } from "../kube/api/services.js";
+import type { CloudProvider } from "../kube/api/cloud-providers.ts";
+import type { Container } from "../kube/api/containers.ts";
+import type { Labels } from "../kube/api/metadata.ts";
+import type { Service } from "../kube/api/services.ts";
 
 /** A health check, with its times in seconds. */
 export interface ProductCheck {

@@ -3,19 +3,19 @@
  * plugin) or one described in a file.
  */
 import { z } from "zod";
-import { MILLISECOND } from "../base/units/time.js";
-import { CONTAINER_NETWORKS } from "../cluster/container-network/rules/cni/registry.js";
+import { MILLISECOND } from "../base/units/time.ts";
+import { CONTAINER_NETWORKS } from "../cluster/container-network/rules/cni/registry.ts";
 import type {
   ContainerNetwork,
   Convergence,
   PathMode,
-} from "../cluster/container-network/rules/cni/types.js";
-import type { ContainerModel } from "../cluster/model/network.js";
-import { readYaml } from "../kube/read/yaml-reader.js";
-import type { Topology } from "../topology/topology.js";
-import type { ObjectContext } from "./compile/objects.js";
-import { exactlyOne, flag, oneOf, optional, withExactlyOneOf } from "./fields.js";
-import { pathBeside } from "./paths.js";
+} from "../cluster/container-network/rules/cni/types.ts";
+import type { ContainerModel } from "../cluster/model/network.ts";
+import { readYaml } from "../kube/read/yaml-reader.ts";
+import type { Topology } from "../topology/topology.ts";
+import type { ObjectContext } from "./compile/objects.ts";
+import { exactlyOne, flag, oneOf, optional, withExactlyOneOf } from "./fields.ts";
+import { pathBeside } from "./paths.ts";
 import {
   duration,
   durationUs,
@@ -25,8 +25,8 @@ import {
   path,
   positiveDuration,
   wholeNumber,
-} from "./scalars.js";
-import { addProblem, addUnknown, checkShape, type Place } from "./shape.js";
+} from "./scalars.ts";
+import { addProblem, addUnknown, checkShape, type Place } from "./shape.ts";
 
 /** The standard Ethernet MTU. */
 const ETHERNET_MTU = 1500;

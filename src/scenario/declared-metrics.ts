@@ -1,7 +1,7 @@
 /** The fields `primary` and `also`, with which a Scenario or an EtcdStudy declares what its question is about. */
 import { z } from "zod";
-import type { MetricRef } from "../base/metrics/ranking.js";
-import { optional } from "./fields.js";
+import type { MetricRef } from "../base/metrics/ranking.ts";
+import { optional } from "./fields.ts";
 
 /** `subjects` describes the `of` field. */
 export function declaredMetricFields(subjects: string) {

@@ -5,7 +5,7 @@
  * machine with emulated network delays and injected failures. "Assumed" values have no published source, so
  * users should set their own.
  */
-import type { DistributionSpec } from "./scalars.js";
+import type { DistributionSpec } from "./scalars.ts";
 
 type Defaults = Readonly<Record<string, DistributionSpec | string | number | boolean>>;
 

@@ -1,14 +1,14 @@
 /** Turns the control plane that a cluster's Node objects reveal into scenario fields and a sentence. */
 
-import type { Node } from "../kube/api/nodes.js";
-import type { Problems } from "../kube/read/problems.js";
-import { type DetectedControlPlane, detectControlPlane } from "../kube/rules/control-plane-detection.js";
-import { addAssumption } from "./assumptions.js";
-import { ETCD_DEFAULTS } from "./defaults.js";
-import type { ControlPlaneInput } from "./schema/control-plane.js";
-import type { ScopeInput } from "./schema/failures.js";
-import type { ScenarioSpec } from "./schema/scenario.js";
-import type { Place } from "./shape.js";
+import type { Node } from "../kube/api/nodes.ts";
+import type { Problems } from "../kube/read/problems.ts";
+import { type DetectedControlPlane, detectControlPlane } from "../kube/rules/control-plane-detection.ts";
+import { addAssumption } from "./assumptions.ts";
+import { ETCD_DEFAULTS } from "./defaults.ts";
+import type { ControlPlaneInput } from "./schema/control-plane.ts";
+import type { ScopeInput } from "./schema/failures.ts";
+import type { ScenarioSpec } from "./schema/scenario.ts";
+import type { Place } from "./shape.ts";
 
 /**
  * Returns the scenario's `controlPlane`, or else the one that the nodes reveal, and records the assumption. A

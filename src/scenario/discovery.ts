@@ -4,25 +4,25 @@
  */
 
 import { z } from "zod";
-import { parseSubject, withNamespace } from "../base/metrics/subject.js";
-import type { WarningKind } from "../base/warnings.js";
-import { listText, nameText } from "../base/words.js";
-import { hostVariable } from "../cluster/discovery/rules/environment.js";
+import { parseSubject, withNamespace } from "../base/metrics/subject.ts";
+import type { WarningKind } from "../base/warnings.ts";
+import { listText, nameText } from "../base/words.ts";
+import { hostVariable } from "../cluster/discovery/rules/environment.ts";
 import {
   type CallModel,
   type DiscoveryModel,
   PROBE_KINDS,
   type ProbeKind,
-} from "../cluster/discovery/rules/model.js";
-import type { ContainerModel } from "../cluster/model/network.js";
-import type { Problems } from "../kube/read/problems.js";
-import { isWorkload, subjectOf } from "../kube/rules/workload-kinds.js";
-import { addAssumption, KEY } from "./assumptions.js";
-import { checkCycles } from "./call-graph.js";
-import type { ScenarioObjects } from "./compile/objects.js";
-import { DEAD_CONNECTION_TIMEOUT, DNS_DEFAULTS } from "./defaults.js";
-import { flag, oneOf, optional } from "./fields.js";
-import { deniedFlows, flowsOf } from "./network-policies.js";
+} from "../cluster/discovery/rules/model.ts";
+import type { ContainerModel } from "../cluster/model/network.ts";
+import type { Problems } from "../kube/read/problems.ts";
+import { isWorkload, subjectOf } from "../kube/rules/workload-kinds.ts";
+import { addAssumption, KEY } from "./assumptions.ts";
+import { checkCycles } from "./call-graph.ts";
+import type { ScenarioObjects } from "./compile/objects.ts";
+import { DEAD_CONNECTION_TIMEOUT, DNS_DEFAULTS } from "./defaults.ts";
+import { flag, oneOf, optional } from "./fields.ts";
+import { deniedFlows, flowsOf } from "./network-policies.ts";
 import {
   duration,
   durationUs,
@@ -31,11 +31,11 @@ import {
   namespacedName,
   positiveDuration,
   wholeNumber,
-} from "./scalars.js";
-import { connectionLifetime, deadConnectionTimeout } from "./schema/load.js";
-import type { ScenarioSpec } from "./schema/scenario.js";
-import { addProblem, addUnknown, type Place, placeBelow } from "./shape.js";
-import type { ServiceUsers } from "./traffic.js";
+} from "./scalars.ts";
+import { connectionLifetime, deadConnectionTimeout } from "./schema/load.ts";
+import type { ScenarioSpec } from "./schema/scenario.ts";
+import { addProblem, addUnknown, type Place, placeBelow } from "./shape.ts";
+import type { ServiceUsers } from "./traffic.ts";
 
 export const call = z.strictObject({
   from: z

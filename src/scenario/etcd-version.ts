@@ -1,9 +1,9 @@
 /** The fields for etcd's release, which a Scenario and an EtcdStudy share. */
 import { z } from "zod";
-import { present } from "../base/assert.js";
-import { ETCD_VERSION_DEFAULT, settingsOfVersion, type VersionSettings } from "../etcd/versions.js";
-import { optional } from "./fields.js";
-import { wholeNumber } from "./scalars.js";
+import { present } from "../base/assert.ts";
+import { ETCD_VERSION_DEFAULT, settingsOfVersion, type VersionSettings } from "../etcd/versions.ts";
+import { optional } from "./fields.ts";
+import { wholeNumber } from "./scalars.ts";
 
 const error = "expected 3.5, 3.6 or one of their patch releases, such as 3.6.11";
 

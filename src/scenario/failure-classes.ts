@@ -1,20 +1,20 @@
 /** Classifies failures by their kinds and targets, so that an objective can apply to some of them. */
 
-import { present } from "../base/assert.js";
-import { hasTrait } from "../base/failures/failure-kinds.js";
-import type { ClassifiedFailure, FailureClass, FailureSelector } from "../base/failures/failure-selectors.js";
-import { FAILURE_CLASSES, selects } from "../base/failures/failure-selectors.js";
-import { standardName } from "../base/failures/occurrence-names.js";
-import { type FailureTarget, isMachine } from "../base/failures/targets.js";
-import { namePattern } from "../base/name-pattern.js";
-import { termFor } from "../base/topology-terms.js";
-import { sortTexts } from "../base/units/lists.js";
-import { type FailureModel, statedDuration } from "../cluster/model/failures.js";
-import type { Model } from "../cluster/model/model.js";
-import { clusterNames, type Topology } from "../topology/topology.js";
-import type { ScenarioFile } from "./scenario.js";
-import type { FailureInput } from "./schema/failures.js";
-import type { ObjectiveInput, ScenarioSpec } from "./schema/scenario.js";
+import { present } from "../base/assert.ts";
+import { hasTrait } from "../base/failures/failure-kinds.ts";
+import type { ClassifiedFailure, FailureClass, FailureSelector } from "../base/failures/failure-selectors.ts";
+import { FAILURE_CLASSES, selects } from "../base/failures/failure-selectors.ts";
+import { standardName } from "../base/failures/occurrence-names.ts";
+import { type FailureTarget, isMachine } from "../base/failures/targets.ts";
+import { namePattern } from "../base/name-pattern.ts";
+import { termFor } from "../base/topology-terms.ts";
+import { sortTexts } from "../base/units/lists.ts";
+import { type FailureModel, statedDuration } from "../cluster/model/failures.ts";
+import type { Model } from "../cluster/model/model.ts";
+import { clusterNames, type Topology } from "../topology/topology.ts";
+import type { ScenarioFile } from "./scenario.ts";
+import type { FailureInput } from "./schema/failures.ts";
+import type { ObjectiveInput, ScenarioSpec } from "./schema/scenario.ts";
 
 export function classifyFailure(failure: FailureModel, topology: Topology): ClassifiedFailure {
   const { name, kind, targets } = failure;

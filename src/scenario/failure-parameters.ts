@@ -1,7 +1,7 @@
 /** The fields and compilers of the failure settings that only some failure kinds have. */
-import type { FailureParameters } from "../base/failures/fault-injector.js";
-import { durationUs, fractionOf } from "./scalars.js";
-import type { FailureInput } from "./schema/failures.js";
+import type { FailureParameters } from "../base/failures/fault-injector.ts";
+import { durationUs, fractionOf } from "./scalars.ts";
+import type { FailureInput } from "./schema/failures.ts";
 
 interface ParameterGroup<Group extends keyof FailureParameters> {
   readonly fields: readonly (keyof FailureInput)[];

@@ -3,9 +3,9 @@
  * field cannot name all their places. They are placeholders like any other while some place still has the rate.
  */
 
-import { valueAt } from "../base/units/plain-data.js";
-import type { YamlPath } from "../kube/read/yaml-document.js";
-import type { ScenarioSpec } from "./schema/scenario.js";
+import { valueAt } from "../base/units/plain-data.ts";
+import type { YamlPath } from "../kube/read/yaml-document.ts";
+import type { ScenarioSpec } from "./schema/scenario.ts";
 
 export const DEFAULT_RATE = "10/s";
 export const WRITES = "100/s";

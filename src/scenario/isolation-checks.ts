@@ -1,6 +1,6 @@
 /** Validation rules for `spec.isolation` that go beyond the schema but need only the scenario file itself. */
-import type { YamlPath } from "../kube/read/yaml-document.js";
-import type { IsolationRuleInput } from "./schema/isolation.js";
+import type { YamlPath } from "../kube/read/yaml-document.ts";
+import type { IsolationRuleInput } from "./schema/isolation.ts";
 
 type Report = (path: YamlPath, message: string, more?: { readonly value?: unknown }) => void;
 

@@ -1,19 +1,19 @@
 /** Finds, before the run, the isolation rules that the topology cannot satisfy. */
 
-import { type Domain, TOPOLOGY_KEYS } from "../cluster/isolation/rules/dimensions.js";
-import { collides, fieldsOf, isSame } from "../cluster/isolation/rules/fields.js";
+import { type Domain, TOPOLOGY_KEYS } from "../cluster/isolation/rules/dimensions.ts";
+import { collides, fieldsOf, isSame } from "../cluster/isolation/rules/fields.ts";
 import {
   type ComputeGuarantee,
   fewestDomains,
   type IsolationRule,
   minSurvivors,
-} from "../cluster/isolation/rules/rules.js";
-import type { Workload } from "../cluster/isolation/rules/workloads.js";
-import { hasExclusiveCores, isGuaranteed } from "../kube/api/qos.js";
-import { securityViolation } from "../kube/api/security.js";
-import { toleratesAll } from "../kube/api/tolerations.js";
-import { compileRequiredNodeAffinity } from "../policies/framework/node-selector.js";
-import type { TopologyNode } from "../topology/topology.js";
+} from "../cluster/isolation/rules/rules.ts";
+import type { Workload } from "../cluster/isolation/rules/workloads.ts";
+import { hasExclusiveCores, isGuaranteed } from "../kube/api/qos.ts";
+import { securityViolation } from "../kube/api/security.ts";
+import { toleratesAll } from "../kube/api/tolerations.ts";
+import { compileRequiredNodeAffinity } from "../policies/framework/node-selector.ts";
+import type { TopologyNode } from "../topology/topology.ts";
 
 /**
  * Returns an error message for each reason why the workload cannot satisfy the rule. `enforced` is the

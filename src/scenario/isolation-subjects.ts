@@ -3,14 +3,14 @@
  * streams.
  */
 
-import { namePattern } from "../base/name-pattern.js";
-import type { PodSelection } from "../cluster/isolation/rules/rules.js";
-import type { Workload } from "../cluster/isolation/rules/workloads.js";
-import type { RuntimeClass } from "../kube/api/runtime-classes.js";
-import type { Problems } from "../kube/read/problems.js";
-import { workloadKindOfSubject } from "../kube/rules/workload-kinds.js";
-import type { SubjectsInput } from "./schema/isolation.js";
-import { addProblem, addUnknown, type Place, placeBelow } from "./shape.js";
+import { namePattern } from "../base/name-pattern.ts";
+import type { PodSelection } from "../cluster/isolation/rules/rules.ts";
+import type { Workload } from "../cluster/isolation/rules/workloads.ts";
+import type { RuntimeClass } from "../kube/api/runtime-classes.ts";
+import type { Problems } from "../kube/read/problems.ts";
+import { workloadKindOfSubject } from "../kube/rules/workload-kinds.ts";
+import type { SubjectsInput } from "./schema/isolation.ts";
+import { addProblem, addUnknown, type Place, placeBelow } from "./shape.ts";
 
 const NAMESPACE = "namespace/";
 

@@ -3,8 +3,8 @@
  * synonyms from `spellings.ts` to it, and the names that the migration accepts.
  */
 
-import { formerKeys, formerValues } from "../migration/scenario.js";
-import { currentSpellings } from "./spellings.js";
+import { formerKeys, formerValues } from "../migration/scenario.ts";
+import { currentSpellings } from "./spellings.ts";
 
 export type JsonSchema = Readonly<Record<string, unknown>>;
 

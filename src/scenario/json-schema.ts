@@ -1,11 +1,11 @@
 /** Generates the JSON Schemas of the file formats, for editors and `seatrial schema`. */
 import { z } from "zod";
-import { SCENARIO_API_VERSION } from "./api-version.js";
-import { etcdStudySchema } from "./etcd-study/schema.js";
-import { withExtensions } from "./extends/json-schema.js";
-import { documentedSchema, type JsonSchema, schemaWithAliases } from "./json-schema-aliases.js";
-import { scenarioSchema } from "./schema/scenario.js";
-import { studySchema } from "./schema/study.js";
+import { SCENARIO_API_VERSION } from "./api-version.ts";
+import { etcdStudySchema } from "./etcd-study/schema.ts";
+import { withExtensions } from "./extends/json-schema.ts";
+import { documentedSchema, type JsonSchema, schemaWithAliases } from "./json-schema-aliases.ts";
+import { scenarioSchema } from "./schema/scenario.ts";
+import { studySchema } from "./schema/study.ts";
 
 /**
  * Returns the JSON Schema (draft 2020-12) of a Scenario. It checks individual fields, but not references

@@ -1,6 +1,6 @@
 /** Validates leader election timers as client-go does (NewLeaderElector in tools/leaderelection). */
-import { LEADER_ELECTION_DEFAULTS } from "./defaults.js";
-import { durationUs } from "./scalars.js";
+import { LEADER_ELECTION_DEFAULTS } from "./defaults.ts";
+import { durationUs } from "./scalars.ts";
 
 const JITTER_FACTOR = 1.2;
 

@@ -1,9 +1,9 @@
 /** Works out which of a scenario's traffic flows the NetworkPolicies in the manifests deny, and when. */
 
-import { withNamespace } from "../base/metrics/subject.js";
-import { MILLISECOND, type Micros } from "../base/units/time.js";
-import type { WarningKind } from "../base/warnings.js";
-import { type AddressRange, readRange } from "../cluster/container-network/rules/addresses/range.js";
+import { withNamespace } from "../base/metrics/subject.ts";
+import { MILLISECOND, type Micros } from "../base/units/time.ts";
+import type { WarningKind } from "../base/warnings.ts";
+import { type AddressRange, readRange } from "../cluster/container-network/rules/addresses/range.ts";
 import {
   forbiddenBy,
   forbiddingAnyDns,
@@ -11,25 +11,25 @@ import {
   type PolicyPod,
   portsText,
   type TargetPort,
-} from "../cluster/container-network/rules/network-policies.js";
-import type { CallModel, DeniedFlow } from "../cluster/discovery/rules/model.js";
-import type { ContainerModel } from "../cluster/model/network.js";
-import type { Labels } from "../kube/api/metadata.js";
-import type { NetworkPolicy } from "../kube/api/network-policies.js";
-import type { KubernetesObject } from "../kube/api/objects.js";
-import { compileMatchLabels } from "../kube/api/selectors.js";
-import type { Service, ServicePort } from "../kube/api/services.js";
-import type { WorkloadObject } from "../kube/api/workloads.js";
-import type { Problems } from "../kube/read/problems.js";
-import { isMetricsPort } from "../kube/rules/service-clients.js";
-import { isWorkload, subjectOf } from "../kube/rules/workload-kinds.js";
-import type { AddressesInput } from "./addresses.js";
-import { addAssumption } from "./assumptions.js";
-import type { ScenarioObjects } from "./compile/objects.js";
-import { durationUs } from "./scalars.js";
-import type { ScenarioSpec } from "./schema/scenario.js";
-import { addProblem, addUnknown, type Place, placeBelow } from "./shape.js";
-import type { ServiceUsers } from "./traffic.js";
+} from "../cluster/container-network/rules/network-policies.ts";
+import type { CallModel, DeniedFlow } from "../cluster/discovery/rules/model.ts";
+import type { ContainerModel } from "../cluster/model/network.ts";
+import type { Labels } from "../kube/api/metadata.ts";
+import type { NetworkPolicy } from "../kube/api/network-policies.ts";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import { compileMatchLabels } from "../kube/api/selectors.ts";
+import type { Service, ServicePort } from "../kube/api/services.ts";
+import type { WorkloadObject } from "../kube/api/workloads.ts";
+import type { Problems } from "../kube/read/problems.ts";
+import { isMetricsPort } from "../kube/rules/service-clients.ts";
+import { isWorkload, subjectOf } from "../kube/rules/workload-kinds.ts";
+import type { AddressesInput } from "./addresses.ts";
+import { addAssumption } from "./assumptions.ts";
+import type { ScenarioObjects } from "./compile/objects.ts";
+import { durationUs } from "./scalars.ts";
+import type { ScenarioSpec } from "./schema/scenario.ts";
+import { addProblem, addUnknown, type Place, placeBelow } from "./shape.ts";
+import type { ServiceUsers } from "./traffic.ts";
 
 /**
  * Requests from a workload, or from external clients, to a Service. `at` is where the scenario declares them.

@@ -3,20 +3,20 @@
  * metrics.
  */
 
-import { FAILURE_CLASSES, type FailureSelector } from "../base/failures/failure-selectors.js";
-import type { MetricUnit, OptionalMeasurement, SubjectKind } from "../base/metrics/metric-definition.js";
-import { METRICS, type Metric, type MetricName, type MetricTable } from "../base/metrics/metric-table.js";
-import type { LatencyBound } from "../base/metrics/state-facts.js";
-import { PLACED_KINDS, parseSubject } from "../base/metrics/subject.js";
-import { namePattern } from "../base/name-pattern.js";
-import { closestOf } from "../base/spelling.js";
-import { milliValue, parseQuantity, type Quantity, wholeValue } from "../base/units/quantity.js";
-import { MILLISECOND, type Micros, parseDuration, SECOND } from "../base/units/time.js";
-import { DOMAINS } from "../cluster/isolation/rules/dimensions.js";
-import type { YamlPath } from "../kube/read/yaml-document.js";
-import { workloadPrefixes } from "../kube/rules/workload-kinds.js";
-import { fractionOf } from "./scalars.js";
-import type { ObjectiveInput } from "./schema/scenario.js";
+import { FAILURE_CLASSES, type FailureSelector } from "../base/failures/failure-selectors.ts";
+import type { MetricUnit, OptionalMeasurement, SubjectKind } from "../base/metrics/metric-definition.ts";
+import { METRICS, type Metric, type MetricName, type MetricTable } from "../base/metrics/metric-table.ts";
+import type { LatencyBound } from "../base/metrics/state-facts.ts";
+import { PLACED_KINDS, parseSubject } from "../base/metrics/subject.ts";
+import { namePattern } from "../base/name-pattern.ts";
+import { closestOf } from "../base/spelling.ts";
+import { milliValue, parseQuantity, type Quantity, wholeValue } from "../base/units/quantity.ts";
+import { MILLISECOND, type Micros, parseDuration, SECOND } from "../base/units/time.ts";
+import { DOMAINS } from "../cluster/isolation/rules/dimensions.ts";
+import type { YamlPath } from "../kube/read/yaml-document.ts";
+import { workloadPrefixes } from "../kube/rules/workload-kinds.ts";
+import { fractionOf } from "./scalars.ts";
+import type { ObjectiveInput } from "./schema/scenario.ts";
 
 /** A bound on a metric. Exactly one of `atLeast` and `atMost` is set, in the metric's unit. */
 export interface Objective {

@@ -1,8 +1,8 @@
 /** Reads one of Seatrial's own files, which have a single YAML document. */
-import type { FileSource } from "../kube/read/files.js";
-import type { Problems } from "../kube/read/problems.js";
-import type { YamlDocument } from "../kube/read/yaml-document.js";
-import { readYaml } from "../kube/read/yaml-reader.js";
+import type { FileSource } from "../kube/read/files.ts";
+import type { Problems } from "../kube/read/problems.ts";
+import type { YamlDocument } from "../kube/read/yaml-document.ts";
+import { readYaml } from "../kube/read/yaml-reader.ts";
 
 /** Reads a file that must hold exactly one YAML document. `kind` names the file in errors. */
 export function readOnlyDocument(

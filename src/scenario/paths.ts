@@ -5,10 +5,10 @@
 
 import { dirname, posix, relative, resolve, win32 } from "node:path";
 import { z } from "zod";
-import { withSlashes } from "../kube/read/files.js";
-import type { YamlDocument } from "../kube/read/yaml-document.js";
-import { FILE_PATH_TITLE } from "./scalars.js";
-import { mapData } from "./schema-walk.js";
+import { withSlashes } from "../kube/read/files.ts";
+import type { YamlDocument } from "../kube/read/yaml-document.ts";
+import { FILE_PATH_TITLE } from "./scalars.ts";
+import { mapData } from "./schema-walk.ts";
 
 /** Resolves `path` against the folder that contains `file`. */
 export function pathBeside(file: string, path: string): string {

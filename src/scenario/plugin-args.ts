@@ -3,9 +3,9 @@
  * v1.34 does (pkg/scheduler/apis/config/v1/defaults.go and validation/validation_pluginargs.go).
  */
 import type { z } from "zod";
-import { isAtLeast, type KubernetesVersion } from "../kube/api/version.js";
-import { readAffinity } from "../kube/read/kinds/affinity.js";
-import type { Problems } from "../kube/read/problems.js";
+import { isAtLeast, type KubernetesVersion } from "../kube/api/version.ts";
+import { readAffinity } from "../kube/read/kinds/affinity.ts";
+import type { Problems } from "../kube/read/problems.ts";
 import {
   DEFAULT_BALANCED_ALLOCATION_ARGS,
   DEFAULT_INTER_POD_AFFINITY_ARGS,
@@ -19,13 +19,13 @@ import {
   type PodTopologySpreadArgs,
   type ResourceSpec,
   type ScoringStrategy,
-} from "../policies/args.js";
-import { argProblems } from "../policies/policy-args.js";
-import { POLICY_REGISTRY } from "../policies/registry.js";
-import { inTreePlugin } from "./plugin-points.js";
-import { addRefusals, argsRules } from "./scheduler-refusals.js";
-import { ARGS_SCHEMAS } from "./schema/scheduler.js";
-import { addProblem, checkShape, type Place, placeBelow, readBelow } from "./shape.js";
+} from "../policies/args.ts";
+import { argProblems } from "../policies/policy-args.ts";
+import { POLICY_REGISTRY } from "../policies/registry.ts";
+import { inTreePlugin } from "./plugin-points.ts";
+import { addRefusals, argsRules } from "./scheduler-refusals.ts";
+import { ARGS_SCHEMAS } from "./schema/scheduler.ts";
+import { addProblem, checkShape, type Place, placeBelow, readBelow } from "./shape.ts";
 
 type Args = Readonly<Record<string, unknown>>;
 

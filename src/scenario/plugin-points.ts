@@ -2,12 +2,12 @@
  * The in-tree scheduler plugins of Kubernetes up to v1.36, with their extension points. The
  * sources are pkg/scheduler/apis/config/v1/default_plugins.go and the interfaces that each plugin implements.
  */
-import { isMapping } from "../base/units/plain-data.js";
-import type { KubernetesVersion } from "../kube/api/version.js";
-import type { NodeResourcesFitArgs } from "../policies/args.js";
-import type { ProfileSpec } from "../policies/framework/profile-spec.js";
-import { POLICY_REGISTRY } from "../policies/registry.js";
-import type { ExtensionPoint } from "./schema/scheduler.js";
+import { isMapping } from "../base/units/plain-data.ts";
+import type { KubernetesVersion } from "../kube/api/version.ts";
+import type { NodeResourcesFitArgs } from "../policies/args.ts";
+import type { ProfileSpec } from "../policies/framework/profile-spec.ts";
+import { POLICY_REGISTRY } from "../policies/registry.ts";
+import type { ExtensionPoint } from "./schema/scheduler.ts";
 
 export interface InTreePlugin {
   readonly name: string;

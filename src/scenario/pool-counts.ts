@@ -1,7 +1,7 @@
 /** Changes the node pools of a scenario as it is written. */
-import type { NodePoolCount } from "./compile/topology.js";
-import type { Scenario } from "./schema/scenario.js";
-import type { NodePoolInput } from "./schema/topology.js";
+import type { NodePoolCount } from "./compile/topology.ts";
+import type { Scenario } from "./schema/scenario.ts";
+import type { NodePoolInput } from "./schema/topology.ts";
 
 /** Does what `--nodes` does. */
 export function withPoolCount(scenario: Scenario, nodes: NodePoolCount): Scenario {

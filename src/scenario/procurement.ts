@@ -1,10 +1,10 @@
 /** What follows from a pool's `procurement` for its price, and the rules that its fields must keep. */
-import { present } from "../base/assert.js";
-import { monthsIn } from "../base/units/calendar.js";
-import { HOURS_PER_MONTH } from "../base/units/time.js";
-import type { YamlPath } from "../kube/read/yaml-document.js";
-import { type GeneralProcurement, type PoolProcurement, PROCUREMENT_DEFAULTS } from "./schema/procurement.js";
-import type { NodePoolInput, TopologyInput } from "./schema/topology.js";
+import { present } from "../base/assert.ts";
+import { monthsIn } from "../base/units/calendar.ts";
+import { HOURS_PER_MONTH } from "../base/units/time.ts";
+import type { YamlPath } from "../kube/read/yaml-document.ts";
+import { type GeneralProcurement, type PoolProcurement, PROCUREMENT_DEFAULTS } from "./schema/procurement.ts";
+import type { NodePoolInput, TopologyInput } from "./schema/topology.ts";
 
 const OWNED_FIELDS = ["purchasePrice", "runningCost", "lifetime", "endOfLife"] as const;
 

@@ -8,15 +8,15 @@
  * One entry records all fixes that were applied together. If the user has changed some of its values, the names in the text
  * of each fix tell which fixes still hold. For example, "web: replicas 1 → 2" outlasts another number of nodes in centre b.
  */
-import { isDeepEqual, listAt, textAt, valueAt } from "../base/units/plain-data.js";
-import { nameText } from "../base/words.js";
-import { Problems } from "../kube/read/problems.js";
-import type { TextFile } from "../kube/read/texts.js";
-import type { YamlPath } from "../kube/read/yaml-document.js";
-import { readYaml } from "../kube/read/yaml-reader.js";
-import { subjectOf } from "../kube/rules/workload-kinds.js";
-import { matchingPaths } from "./assumptions.js";
-import type { ProposedValue, ScenarioSpec } from "./schema/scenario.js";
+import { isDeepEqual, listAt, textAt, valueAt } from "../base/units/plain-data.ts";
+import { nameText } from "../base/words.ts";
+import { Problems } from "../kube/read/problems.ts";
+import type { TextFile } from "../kube/read/texts.ts";
+import type { YamlPath } from "../kube/read/yaml-document.ts";
+import { readYaml } from "../kube/read/yaml-reader.ts";
+import { subjectOf } from "../kube/rules/workload-kinds.ts";
+import { matchingPaths } from "./assumptions.ts";
+import type { ProposedValue, ScenarioSpec } from "./schema/scenario.ts";
 
 export interface Proposal {
   /** Describes each fix that the files still have in full, with its questions. */

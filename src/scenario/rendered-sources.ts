@@ -5,15 +5,15 @@
  * in a results folder, therefore reuses them.
  */
 
-import { listText } from "../base/words.js";
-import type { FileSource, Rendering, RenderingProblem } from "../kube/read/file-source.js";
-import type { Problems } from "../kube/read/problems.js";
-import type { YamlDocument, YamlPath } from "../kube/read/yaml-document.js";
-import { addAssumption, DECIDING } from "./assumptions.js";
-import { absolutePath, mapPaths, pathBeside } from "./paths.js";
-import { source, type WrittenSource } from "./schema/check-sources.js";
-import type { ScenarioSpec } from "./schema/scenario.js";
-import { addProblem, type Place } from "./shape.js";
+import { listText } from "../base/words.ts";
+import type { FileSource, Rendering, RenderingProblem } from "../kube/read/file-source.ts";
+import type { Problems } from "../kube/read/problems.ts";
+import type { YamlDocument, YamlPath } from "../kube/read/yaml-document.ts";
+import { addAssumption, DECIDING } from "./assumptions.ts";
+import { absolutePath, mapPaths, pathBeside } from "./paths.ts";
+import { source, type WrittenSource } from "./schema/check-sources.ts";
+import type { ScenarioSpec } from "./schema/scenario.ts";
+import { addProblem, type Place } from "./shape.ts";
 
 /** An entry of `workload.manifests`. */
 export type ManifestsEntry = string | WrittenSource;

@@ -4,10 +4,10 @@
  */
 
 import { z } from "zod";
-import { assert, present } from "../base/assert.js";
-import { formatSubject, isPlacedStore, parseSubject } from "../base/metrics/subject.js";
-import { NAME_PATTERN } from "../base/name-pattern.js";
-import { parseQuantity, QUANTITY_EXPECTED, type Quantity } from "../base/units/quantity.js";
+import { assert, present } from "../base/assert.ts";
+import { formatSubject, isPlacedStore, parseSubject } from "../base/metrics/subject.ts";
+import { NAME_PATTERN } from "../base/name-pattern.ts";
+import { parseQuantity, QUANTITY_EXPECTED, type Quantity } from "../base/units/quantity.ts";
 import {
   compactDuration,
   DURATION_EXPECTED,
@@ -15,10 +15,10 @@ import {
   isTooLong,
   type Micros,
   parseDuration,
-} from "../base/units/time.js";
-import type { Variate } from "../base/units/variate.js";
-import { logNormalOf } from "../engine/variates.js";
-import { exactlyOne, keysGiven } from "./fields.js";
+} from "../base/units/time.ts";
+import type { Variate } from "../base/units/variate.ts";
+import { logNormalOf } from "../engine/variates.ts";
+import { exactlyOne, keysGiven } from "./fields.ts";
 
 /** For editors, which cannot call `parseDuration`: numbers that are each followed by a word. */
 const DURATION_PARTS = "[.]?(([0-9]+([.,][0-9]*)?)[ -]?[^-+0-9.,%/ ][^-+0-9,%/]*)+";

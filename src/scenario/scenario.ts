@@ -2,16 +2,16 @@
  * Parses a scenario file into a validated {@link Scenario}. All errors are reported at once, each with its
  * position, the value, what was expected and, for a likely typo, a suggestion.
  */
-import { mappingAt, valueAt } from "../base/units/plain-data.js";
-import type { FileSource } from "../kube/read/files.js";
-import { Problems } from "../kube/read/problems.js";
-import type { YamlDocument } from "../kube/read/yaml-document.js";
-import { checkScenario } from "./checks.js";
-import { withBases } from "./extends/resolve.js";
-import { readOnlyDocument } from "./only-document.js";
-import { sourceEntries } from "./rendered-sources.js";
-import { type Scenario, scenarioSchema } from "./schema/scenario.js";
-import { checkShape } from "./shape.js";
+import { mappingAt, valueAt } from "../base/units/plain-data.ts";
+import type { FileSource } from "../kube/read/files.ts";
+import { Problems } from "../kube/read/problems.ts";
+import type { YamlDocument } from "../kube/read/yaml-document.ts";
+import { checkScenario } from "./checks.ts";
+import { withBases } from "./extends/resolve.ts";
+import { readOnlyDocument } from "./only-document.ts";
+import { sourceEntries } from "./rendered-sources.ts";
+import { type Scenario, scenarioSchema } from "./schema/scenario.ts";
+import { checkShape } from "./shape.ts";
 
 /** A scenario and its file. Paths in the scenario are relative to the file's folder. */
 export interface ScenarioFile {

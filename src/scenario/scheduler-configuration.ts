@@ -9,28 +9,28 @@
  * a plugin that is enabled both at MultiPoint and at an extension point keeps its MultiPoint position.
  */
 
-import type { Severity } from "../base/problem.js";
-import { closestOf } from "../base/spelling.js";
-import { type Micros, SECOND } from "../base/units/time.js";
-import type { WarningKind } from "../base/warnings.js";
-import type { SchedulerSettings } from "../cluster/model/control-plane.js";
-import { DEFAULT_KUBERNETES_VERSION, isAtLeast, type KubernetesVersion } from "../kube/api/version.js";
-import { formatPath } from "../kube/read/field.js";
-import type { Problems } from "../kube/read/problems.js";
-import type { YamlPath } from "../kube/read/yaml-document.js";
-import type { ProfileSpec } from "../policies/framework/profile-spec.js";
+import type { Severity } from "../base/problem.ts";
+import { closestOf } from "../base/spelling.ts";
+import { type Micros, SECOND } from "../base/units/time.ts";
+import type { WarningKind } from "../base/warnings.ts";
+import type { SchedulerSettings } from "../cluster/model/control-plane.ts";
+import { DEFAULT_KUBERNETES_VERSION, isAtLeast, type KubernetesVersion } from "../kube/api/version.ts";
+import { formatPath } from "../kube/read/field.ts";
+import type { Problems } from "../kube/read/problems.ts";
+import type { YamlPath } from "../kube/read/yaml-document.ts";
+import type { ProfileSpec } from "../policies/framework/profile-spec.ts";
 import {
   DEFAULT_SCHEDULER_NAME,
   defaultPluginsOf,
   tieBreakOf,
   UNMODELLED_PLUGINS,
-} from "../policies/profiles.js";
-import { LEADER_ELECTION_DEFAULTS, SCHEDULER_DEFAULTS } from "./defaults.js";
-import { leaderElectionProblems } from "./leader-election.js";
-import { pluginArgs } from "./plugin-args.js";
-import { IN_TREE_PLUGINS, implementsPoint, inTreePlugin, PREPARATIONS } from "./plugin-points.js";
-import { durationUs } from "./scalars.js";
-import { addRefusals, configurationRules } from "./scheduler-refusals.js";
+} from "../policies/profiles.ts";
+import { LEADER_ELECTION_DEFAULTS, SCHEDULER_DEFAULTS } from "./defaults.ts";
+import { leaderElectionProblems } from "./leader-election.ts";
+import { pluginArgs } from "./plugin-args.ts";
+import { IN_TREE_PLUGINS, implementsPoint, inTreePlugin, PREPARATIONS } from "./plugin-points.ts";
+import { durationUs } from "./scalars.ts";
+import { addRefusals, configurationRules } from "./scheduler-refusals.ts";
 import {
   EXTENSION_POINTS,
   type ExtensionPoint,
@@ -38,8 +38,8 @@ import {
   type ProfileInput,
   type SchedulerConfigurationInput,
   schedulerConfigurationSchema,
-} from "./schema/scheduler.js";
-import { addProblem, checkShape, type Place, placeBelow, valueAt } from "./shape.js";
+} from "./schema/scheduler.ts";
+import { addProblem, checkShape, type Place, placeBelow, valueAt } from "./shape.ts";
 
 /** A configuration with Kubernetes' defaults applied. */
 export interface SchedulerConfiguration {

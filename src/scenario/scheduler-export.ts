@@ -1,21 +1,21 @@
 /** Writes a policy of a scenario as a KubeSchedulerConfiguration: the user's own, with the policy's changes. */
-import type { PolicyModel } from "../cluster/model/model.js";
-import { DEFAULT_KUBERNETES_VERSION } from "../kube/api/version.js";
-import type { FileSource } from "../kube/read/files.js";
-import { Problems } from "../kube/read/problems.js";
-import type { ProfileSpec } from "../policies/framework/profile-spec.js";
-import { tieBreakOf } from "../policies/profiles.js";
-import { POLICY_REGISTRY } from "../policies/registry.js";
-import { implementsPoint, inTreePlugin } from "./plugin-points.js";
-import type { ScenarioFile } from "./scenario.js";
-import { readSchedulerConfiguration, unpreparedPlugins } from "./scheduler-configuration.js";
-import type { PolicyInput } from "./schema/scenario.js";
+import type { PolicyModel } from "../cluster/model/model.ts";
+import { DEFAULT_KUBERNETES_VERSION } from "../kube/api/version.ts";
+import type { FileSource } from "../kube/read/files.ts";
+import { Problems } from "../kube/read/problems.ts";
+import type { ProfileSpec } from "../policies/framework/profile-spec.ts";
+import { tieBreakOf } from "../policies/profiles.ts";
+import { POLICY_REGISTRY } from "../policies/registry.ts";
+import { implementsPoint, inTreePlugin } from "./plugin-points.ts";
+import type { ScenarioFile } from "./scenario.ts";
+import { readSchedulerConfiguration, unpreparedPlugins } from "./scheduler-configuration.ts";
+import type { PolicyInput } from "./schema/scenario.ts";
 import {
   EMPTY_CONFIGURATION,
   type ProfileInput,
   type SchedulerConfigurationInput,
-} from "./schema/scheduler.js";
-import { configurationFile } from "./tuning-settings.js";
+} from "./schema/scheduler.ts";
+import { configurationFile } from "./tuning-settings.ts";
 
 /** Why kube-scheduler cannot do what a policy does. `name` is that of a plugin, or the path of a field. */
 export interface Obstacle {

@@ -5,13 +5,13 @@
  * The sources are the types in k8s.io/kube-scheduler/config/v1, and pkg/scheduler/apis/config/validation.
  */
 import { z } from "zod";
-import { isAtLeast, type KubernetesVersion } from "../kube/api/version.js";
-import { LABEL_VALUE, QUALIFIED_NAME, type StringFormat } from "../kube/read/api-rules/names.js";
-import { Problems } from "../kube/read/problems.js";
-import { isExtendedResource } from "../policies/framework/resources.js";
-import { inTreePlugin, REMOVED_PLUGINS } from "./plugin-points.js";
-import { EXTENSION_POINTS, type ExtensionPoint, SCHEDULER_API_VERSION } from "./schema/scheduler.js";
-import { checkShape, type Place } from "./shape.js";
+import { isAtLeast, type KubernetesVersion } from "../kube/api/version.ts";
+import { LABEL_VALUE, QUALIFIED_NAME, type StringFormat } from "../kube/read/api-rules/names.ts";
+import { Problems } from "../kube/read/problems.ts";
+import { isExtendedResource } from "../policies/framework/resources.ts";
+import { inTreePlugin, REMOVED_PLUGINS } from "./plugin-points.ts";
+import { EXTENSION_POINTS, type ExtensionPoint, SCHEDULER_API_VERSION } from "./schema/scheduler.ts";
+import { checkShape, type Place } from "./shape.ts";
 
 /** Adds a warning for each value of `data` that breaks the rules. */
 export function addRefusals(rules: z.ZodType, data: unknown, place: Place, problems: Problems): void {

@@ -3,9 +3,9 @@
  * of one scenario, and zod's `instanceof` is slow, so each schema is inspected only once.
  */
 import { z } from "zod";
-import { oncePerObject } from "../base/units/once-per-object.js";
-import type { YamlPath } from "../kube/read/yaml-document.js";
-import { storedKey } from "./spellings.js";
+import { oncePerObject } from "../base/units/once-per-object.ts";
+import type { YamlPath } from "../kube/read/yaml-document.ts";
+import { storedKey } from "./spellings.ts";
 
 export type Schemas = readonly z.core.$ZodType[];
 

@@ -2,9 +2,9 @@
  * Overrides fields of a document by path. A study uses this to derive its variants from the base document.
  */
 import type { z } from "zod";
-import type { YamlDocument, YamlPath } from "../kube/read/yaml-document.js";
-import { pathInData } from "./aliases.js";
-import { isSameStep } from "./spellings.js";
+import type { YamlDocument, YamlPath } from "../kube/read/yaml-document.ts";
+import { pathInData } from "./aliases.ts";
+import { isSameStep } from "./spellings.ts";
 
 /** A new value for one field. */
 export interface Setting {

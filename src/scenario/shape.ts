@@ -4,15 +4,15 @@
  */
 
 import type { z } from "zod";
-import { type DoubtedPart, severityFor } from "../base/problem.js";
-import { closestOf } from "../base/spelling.js";
-import type { WarningKind } from "../base/warnings.js";
-import { Field, formatPath, unquotedHint } from "../kube/read/field.js";
-import { Problems, UNKNOWN_FIELD } from "../kube/read/problems.js";
-import type { YamlDocument, YamlPath } from "../kube/read/yaml-document.js";
-import { withStoredNames } from "./aliases.js";
-import { fieldsOf, schemasAt } from "./schema-walk.js";
-import { currentSpellings, isSameStep, pathAsWritten } from "./spellings.js";
+import { type DoubtedPart, severityFor } from "../base/problem.ts";
+import { closestOf } from "../base/spelling.ts";
+import type { WarningKind } from "../base/warnings.ts";
+import { Field, formatPath, unquotedHint } from "../kube/read/field.ts";
+import { Problems, UNKNOWN_FIELD } from "../kube/read/problems.ts";
+import type { YamlDocument, YamlPath } from "../kube/read/yaml-document.ts";
+import { withStoredNames } from "./aliases.ts";
+import { fieldsOf, schemasAt } from "./schema-walk.ts";
+import { currentSpellings, isSameStep, pathAsWritten } from "./spellings.ts";
 
 /** A position in a YAML document, for error messages. `at` is the path from the document's root. */
 export interface Place {

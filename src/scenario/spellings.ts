@@ -5,14 +5,14 @@
  * documents. A file may use a synonym, or a name that migration/scenario.ts knows; `aliases.ts` translates it before
  * validation.
  */
-import type { YamlPath } from "../kube/read/yaml-document.js";
+import type { YamlPath } from "../kube/read/yaml-document.ts";
 import {
   formerKeys,
   formerKeysAnywhere,
   formerValues,
   isFormerName,
   migratedKey,
-} from "../migration/scenario.js";
+} from "../migration/scenario.ts";
 
 /**
  * Synonyms that are accepted anywhere in a field name or an enum value. For example, `eachZone` means the

@@ -1,9 +1,9 @@
 /** Compiles and checks `spec.network.standby`, the centres that host a second, standby cluster. */
-import type { ControlPlaneModel } from "../cluster/model/control-plane.js";
-import type { Problems } from "../kube/read/problems.js";
-import type { Topology } from "../topology/topology.js";
-import { addAssumption, DECIDING } from "./assumptions.js";
-import { addProblem, addUnknown, type Place, placeBelow } from "./shape.js";
+import type { ControlPlaneModel } from "../cluster/model/control-plane.ts";
+import type { Problems } from "../kube/read/problems.ts";
+import type { Topology } from "../topology/topology.ts";
+import { addAssumption, DECIDING } from "./assumptions.ts";
+import { addProblem, addUnknown, type Place, placeBelow } from "./shape.ts";
 
 /**
  * Returns the ids of the standby centres. `place` is the location of `spec.network.standby` in the scenario

@@ -4,26 +4,26 @@
  * study file or in the scenario file.
  */
 
-import type { Problem } from "../base/problem.js";
-import { quoted } from "../base/shell-word.js";
-import { formatPath } from "../kube/read/field.js";
-import type { FileSource } from "../kube/read/files.js";
-import { Problems } from "../kube/read/problems.js";
-import type { YamlDocument } from "../kube/read/yaml-document.js";
-import { readYaml } from "../kube/read/yaml-reader.js";
-import { checkScenario } from "./checks.js";
-import { DEFAULT_POLICY } from "./compile/policies.js";
-import { checkObjectiveFields } from "./objectives.js";
-import { pathBeside } from "./paths.js";
-import { parseScenario, type ScenarioFile, withDerivedScenario } from "./scenario.js";
-import { scenarioSchema } from "./schema/scenario.js";
-import { type StudyInput, studySchema } from "./schema/study.js";
-import { parsePath, type Setting, withSettings } from "./settings.js";
-import { addProblem, checkShape, type Place, placeBelow } from "./shape.js";
-import { isSameStep } from "./spellings.js";
-import { isOpenPath } from "./tuning-paths.js";
-import { preparedSettings } from "./tuning-settings.js";
-import { type Axis, childOf, readAxes, type Variant, type VariedDocument, variantsOf } from "./variants.js";
+import type { Problem } from "../base/problem.ts";
+import { quoted } from "../base/shell-word.ts";
+import { formatPath } from "../kube/read/field.ts";
+import type { FileSource } from "../kube/read/files.ts";
+import { Problems } from "../kube/read/problems.ts";
+import type { YamlDocument } from "../kube/read/yaml-document.ts";
+import { readYaml } from "../kube/read/yaml-reader.ts";
+import { checkScenario } from "./checks.ts";
+import { DEFAULT_POLICY } from "./compile/policies.ts";
+import { checkObjectiveFields } from "./objectives.ts";
+import { pathBeside } from "./paths.ts";
+import { parseScenario, type ScenarioFile, withDerivedScenario } from "./scenario.ts";
+import { scenarioSchema } from "./schema/scenario.ts";
+import { type StudyInput, studySchema } from "./schema/study.ts";
+import { parsePath, type Setting, withSettings } from "./settings.ts";
+import { addProblem, checkShape, type Place, placeBelow } from "./shape.ts";
+import { isSameStep } from "./spellings.ts";
+import { isOpenPath } from "./tuning-paths.ts";
+import { preparedSettings } from "./tuning-settings.ts";
+import { type Axis, childOf, readAxes, type Variant, type VariedDocument, variantsOf } from "./variants.ts";
 
 /** The fixed columns of a study's tables. */
 const COLUMNS = [

@@ -1,12 +1,12 @@
 /** Compiles `spec.network.addresses.subnets`: the subnet of each zone, which its nodes and pods share. */
-import { readRange } from "../cluster/container-network/rules/addresses/range.js";
-import type { PodAddressing } from "../cluster/container-network/rules/cni/addresses.js";
-import { RESERVED_ADDRESSES } from "../cluster/container-network/rules/cni/subnets.js";
-import type { Problems } from "../kube/read/problems.js";
-import type { Topology } from "../topology/topology.js";
-import { ADDRESSES_PER_INTERFACE, type AddressesInput } from "./addresses.js";
-import { addAssumption } from "./assumptions.js";
-import { addProblem, addUnknown, type Place } from "./shape.js";
+import { readRange } from "../cluster/container-network/rules/addresses/range.ts";
+import type { PodAddressing } from "../cluster/container-network/rules/cni/addresses.ts";
+import { RESERVED_ADDRESSES } from "../cluster/container-network/rules/cni/subnets.ts";
+import type { Problems } from "../kube/read/problems.ts";
+import type { Topology } from "../topology/topology.ts";
+import { ADDRESSES_PER_INTERFACE, type AddressesInput } from "./addresses.ts";
+import { addAssumption } from "./assumptions.ts";
+import { addProblem, addUnknown, type Place } from "./shape.ts";
 
 /** `place` is the location of `spec.network.addresses`. The ranges' syntax and overlaps are checked with the others. */
 export function compileSubnets(

@@ -3,9 +3,9 @@
  * and path that Ingress and HTTPRoute rules route to Services.
  */
 
-import { parseNamespacedName, withNamespace } from "../base/metrics/subject.js";
-import type { WarningKind } from "../base/warnings.js";
-import { canaryOf } from "../cluster/traffic/rules/canaries.js";
+import { parseNamespacedName, withNamespace } from "../base/metrics/subject.ts";
+import type { WarningKind } from "../base/warnings.ts";
+import { canaryOf } from "../cluster/traffic/rules/canaries.ts";
 import {
   backendFractions,
   describeConditions,
@@ -15,20 +15,20 @@ import {
   portsFor,
   type RoutedFraction,
   ruleFor,
-} from "../cluster/traffic/rules/routes.js";
-import type { KubernetesObject } from "../kube/api/objects.js";
-import type { RouteBackend, RouteObject } from "../kube/api/routes.js";
-import { compileMatchLabels } from "../kube/api/selectors.js";
-import type { Service, ServicePort } from "../kube/api/services.js";
-import type { Problems } from "../kube/read/problems.js";
-import { directServices, exposures, routesOf } from "../kube/rules/exposure.js";
-import { isWorkload, workloadSize } from "../kube/rules/workload-kinds.js";
-import { addAssumption } from "./assumptions.js";
-import type { ScenarioObjects } from "./compile/objects.js";
-import type { EntryPointInput } from "./schema/entry-points.js";
-import type { ScenarioSpec } from "./schema/scenario.js";
-import type { WorkloadInput } from "./schema/workload.js";
-import { addProblem, type Place, placeBelow } from "./shape.js";
+} from "../cluster/traffic/rules/routes.ts";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import type { RouteBackend, RouteObject } from "../kube/api/routes.ts";
+import { compileMatchLabels } from "../kube/api/selectors.ts";
+import type { Service, ServicePort } from "../kube/api/services.ts";
+import type { Problems } from "../kube/read/problems.ts";
+import { directServices, exposures, routesOf } from "../kube/rules/exposure.ts";
+import { isWorkload, workloadSize } from "../kube/rules/workload-kinds.ts";
+import { addAssumption } from "./assumptions.ts";
+import type { ScenarioObjects } from "./compile/objects.ts";
+import type { EntryPointInput } from "./schema/entry-points.ts";
+import type { ScenarioSpec } from "./schema/scenario.ts";
+import type { WorkloadInput } from "./schema/workload.ts";
+import { addProblem, type Place, placeBelow } from "./shape.ts";
 
 /** The clients that one traffic entry sends to one Service. */
 export interface ServiceUsers {

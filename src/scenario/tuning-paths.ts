@@ -1,5 +1,5 @@
 /** The paths by which a study changes the scheduler. */
-import type { YamlPath } from "../kube/read/yaml-document.js";
+import type { YamlPath } from "../kube/read/yaml-document.ts";
 
 export const CLUSTER_CONFIGURATION = ["spec", "controlPlane", "scheduler", "configuration"];
 

@@ -4,20 +4,20 @@
  * The field may be in another file, or not be written at all, because kube-scheduler has a default for it. Before such a
  * setting, this module therefore inserts further ones, which put the file inline and create what is missing on the path.
  */
-import type { FileSource } from "../kube/read/files.js";
-import { Problems } from "../kube/read/problems.js";
-import type { YamlPath } from "../kube/read/yaml-document.js";
-import { readYaml } from "../kube/read/yaml-reader.js";
-import { DEFAULT_RESOURCES } from "../policies/args.js";
-import { DEFAULT_SCHEDULER_NAME } from "../policies/profiles.js";
-import { DEFAULT_POLICY } from "./compile/policies.js";
-import { pathBeside } from "./paths.js";
-import type { ScenarioFile } from "./scenario.js";
-import { scenarioSchema } from "./schema/scenario.js";
-import { EMPTY_CONFIGURATION } from "./schema/scheduler.js";
-import { type Setting, withSettings } from "./settings.js";
-import { CLUSTER_CONFIGURATION, isOpenPath, isTuningPath } from "./tuning-paths.js";
-import { childOf, itemName } from "./variants.js";
+import type { FileSource } from "../kube/read/files.ts";
+import { Problems } from "../kube/read/problems.ts";
+import type { YamlPath } from "../kube/read/yaml-document.ts";
+import { readYaml } from "../kube/read/yaml-reader.ts";
+import { DEFAULT_RESOURCES } from "../policies/args.ts";
+import { DEFAULT_SCHEDULER_NAME } from "../policies/profiles.ts";
+import { DEFAULT_POLICY } from "./compile/policies.ts";
+import { pathBeside } from "./paths.ts";
+import type { ScenarioFile } from "./scenario.ts";
+import { scenarioSchema } from "./schema/scenario.ts";
+import { EMPTY_CONFIGURATION } from "./schema/scheduler.ts";
+import { type Setting, withSettings } from "./settings.ts";
+import { CLUSTER_CONFIGURATION, isOpenPath, isTuningPath } from "./tuning-paths.ts";
+import { childOf, itemName } from "./variants.ts";
 
 /** What kube-scheduler assumes for a missing field. Otherwise, to set the weight of `cpu` would remove `memory`. */
 const DEFAULTS = new Map<unknown, unknown>([

@@ -3,14 +3,14 @@
  * gradient descent) need them to measure GPU fragmentation.
  */
 
-import type { PolicyModel } from "../cluster/model/model.js";
-import type { ArrivalModel } from "../cluster/model/workload.js";
-import type { PodTemplate } from "../kube/api/pods.js";
-import { GPU_MILLI, GPU_MODEL_LABEL } from "../kube/api/well-known.js";
-import { gpuDemandOf } from "../policies/framework/gpu-cards.js";
-import { podRequestsOf, roundedAmount } from "../policies/framework/pod-requests.js";
-import { type CountedPod, typicalPodsOf } from "../policies/research/gpu-cards/fragmentation.js";
-import type { Topology } from "../topology/topology.js";
+import type { PolicyModel } from "../cluster/model/model.ts";
+import type { ArrivalModel } from "../cluster/model/workload.ts";
+import type { PodTemplate } from "../kube/api/pods.ts";
+import { GPU_MILLI, GPU_MODEL_LABEL } from "../kube/api/well-known.ts";
+import { gpuDemandOf } from "../policies/framework/gpu-cards.ts";
+import { podRequestsOf, roundedAmount } from "../policies/framework/pod-requests.ts";
+import { type CountedPod, typicalPodsOf } from "../policies/research/gpu-cards/fragmentation.ts";
+import type { Topology } from "../topology/topology.ts";
 
 export function withTypicalPods(
   policies: readonly PolicyModel[],

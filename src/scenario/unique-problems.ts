@@ -1,6 +1,6 @@
 /** Collects the validation errors and warnings of all variants of one study file, without duplicates. */
-import type { Problem } from "../base/problem.js";
-import { Problems } from "../kube/read/problems.js";
+import type { Problem } from "../base/problem.ts";
+import { Problems } from "../kube/read/problems.ts";
 
 /** Reports a problem only once, even if several variants have it. */
 export class UniqueProblems {

@@ -3,10 +3,10 @@
  * field. If a new field has such a dependency, add a rule to `RULES`.
  */
 
-import type { YamlPath } from "../kube/read/yaml-document.js";
-import { COMPACTION_FIELDS, SIZE_FIELDS } from "./compile/etcd-database.js";
-import { durationUs } from "./scalars.js";
-import type { ScenarioSpec } from "./schema/scenario.js";
+import type { YamlPath } from "../kube/read/yaml-document.ts";
+import { COMPACTION_FIELDS, SIZE_FIELDS } from "./compile/etcd-database.ts";
+import { durationUs } from "./scalars.ts";
+import type { ScenarioSpec } from "./schema/scenario.ts";
 
 export interface UnusedField {
   /** The path below `spec`. */

@@ -3,15 +3,15 @@
  * varied parameter with its values. A variant is a combination of one value from each axis.
  */
 import type { z } from "zod";
-import { closestOf } from "../base/spelling.js";
-import { formatPath } from "../kube/read/field.js";
-import { type Problems, showValue } from "../kube/read/problems.js";
-import type { YamlPath } from "../kube/read/yaml-document.js";
-import type { AxisInput } from "./schema/vary.js";
-import type { Setting } from "./settings.js";
-import { addProblem, findField, type Place } from "./shape.js";
-import { pathAsWritten } from "./spellings.js";
-import { isTuningPath } from "./tuning-paths.js";
+import { closestOf } from "../base/spelling.ts";
+import { formatPath } from "../kube/read/field.ts";
+import { type Problems, showValue } from "../kube/read/problems.ts";
+import type { YamlPath } from "../kube/read/yaml-document.ts";
+import type { AxisInput } from "./schema/vary.ts";
+import type { Setting } from "./settings.ts";
+import { addProblem, findField, type Place } from "./shape.ts";
+import { pathAsWritten } from "./spellings.ts";
+import { isTuningPath } from "./tuning-paths.ts";
 
 /** More variants than this are almost certainly an error in the file. */
 const VARIANTS_MAX = 10_000;

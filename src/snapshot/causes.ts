@@ -1,16 +1,16 @@
 /** Explains an unschedulable pod with the amounts and names that the scheduler's message leaves out. */
 
-import { formatQuantity } from "../base/units/quantity.js";
-import type { Binding } from "../outages/diagnosis/binding.js";
-import type { PlacementCluster } from "../placement/cluster.js";
-import type { PodInfo } from "../policies/framework/pod-info.js";
-import { claimNameOf } from "../policies/framework/volumes.js";
-import { namesText } from "./change-text.js";
-import { deviceCauses } from "./device-causes.js";
-import { quantityOf } from "./fixes-resources.js";
-import type { NodeAnswer } from "./node-answer.js";
-import type { Sandbox } from "./sandbox.js";
-import { domainsOf, hardConstraints } from "./spread-domains.js";
+import { formatQuantity } from "../base/units/quantity.ts";
+import type { Binding } from "../outages/diagnosis/binding.ts";
+import type { PlacementCluster } from "../placement/cluster.ts";
+import type { PodInfo } from "../policies/framework/pod-info.ts";
+import { claimNameOf } from "../policies/framework/volumes.ts";
+import { namesText } from "./change-text.ts";
+import { deviceCauses } from "./device-causes.ts";
+import { quantityOf } from "./fixes-resources.ts";
+import type { NodeAnswer } from "./node-answer.ts";
+import type { Sandbox } from "./sandbox.ts";
+import { domainsOf, hardConstraints } from "./spread-domains.ts";
 
 type Refused = Extract<NodeAnswer, { kind: "refused" }>;
 

@@ -1,9 +1,9 @@
 /** Describes in words the suggested changes that would make a Pending pod schedulable. */
 
-import type { PodAffinityTerm } from "../kube/api/affinity.js";
-import type { Taint, Toleration } from "../kube/api/tolerations.js";
-import { NODE_TAINT_PREFIX } from "../kube/api/well-known.js";
-import type { Change } from "./changes.js";
+import type { PodAffinityTerm } from "../kube/api/affinity.ts";
+import type { Taint, Toleration } from "../kube/api/tolerations.ts";
+import { NODE_TAINT_PREFIX } from "../kube/api/well-known.ts";
+import type { Change } from "./changes.ts";
 
 /** Describes the changes of one suggestion. Several identical new nodes are given as a count. */
 export function describeChanges(changes: readonly Change[]): string {

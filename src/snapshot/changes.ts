@@ -1,16 +1,16 @@
 /** The changes that could make a pod schedulable, as data, and the functions that apply them to objects. */
 
-import { fromWhole, parseQuantity, type Quantity } from "../base/units/quantity.js";
-import type { Affinity, PodAffinityTerm } from "../kube/api/affinity.js";
-import type { Labels } from "../kube/api/metadata.js";
-import type { Node } from "../kube/api/nodes.js";
-import type { KubernetesObject } from "../kube/api/objects.js";
-import type { Pod, PodSpec } from "../kube/api/pods.js";
-import type { Taint, Toleration } from "../kube/api/tolerations.js";
-import { TAINT_UNSCHEDULABLE } from "../kube/api/well-known.js";
-import { podKey } from "../placement/cluster.js";
-import { daemonPodsFor, isNodeDownTaint, nodeLike } from "../placement/nodes.js";
-import { withRequestAtMost } from "./requests.js";
+import { fromWhole, parseQuantity, type Quantity } from "../base/units/quantity.ts";
+import type { Affinity, PodAffinityTerm } from "../kube/api/affinity.ts";
+import type { Labels } from "../kube/api/metadata.ts";
+import type { Node } from "../kube/api/nodes.ts";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import type { Pod, PodSpec } from "../kube/api/pods.ts";
+import type { Taint, Toleration } from "../kube/api/tolerations.ts";
+import { TAINT_UNSCHEDULABLE } from "../kube/api/well-known.ts";
+import { podKey } from "../placement/cluster.ts";
+import { daemonPodsFor, isNodeDownTaint, nodeLike } from "../placement/nodes.ts";
+import { withRequestAtMost } from "./requests.ts";
 
 /** One change to one object. Pods are named `namespace/name`, and amounts are Kubernetes quantities. */
 export type Change =

@@ -1,14 +1,14 @@
 /** Explains `cannot allocate all claims`, which says neither which claim failed nor why. */
-import { counted } from "../base/text-table.js";
-import type { DeviceAlternative } from "../kube/api/devices.js";
-import type { PlacementCluster } from "../placement/cluster.js";
-import { allocate } from "../policies/devices/allocator.js";
-import { candidatesFor, defectOf, type Inventory } from "../policies/devices/candidates.js";
-import type { PodClaim } from "../policies/devices/catalog.js";
-import type { DeviceState } from "../policies/devices/device-state.js";
-import { reaches } from "../policies/devices/pools.js";
-import type { PodInfo } from "../policies/framework/pod-info.js";
-import type { Sandbox } from "./sandbox.js";
+import { counted } from "../base/text-table.ts";
+import type { DeviceAlternative } from "../kube/api/devices.ts";
+import type { PlacementCluster } from "../placement/cluster.ts";
+import { allocate } from "../policies/devices/allocator.ts";
+import { candidatesFor, defectOf, type Inventory } from "../policies/devices/candidates.ts";
+import type { PodClaim } from "../policies/devices/catalog.ts";
+import type { DeviceState } from "../policies/devices/device-state.ts";
+import { reaches } from "../policies/devices/pools.ts";
+import type { PodInfo } from "../policies/framework/pod-info.ts";
+import type { Sandbox } from "./sandbox.ts";
 
 const NOTHING_USED: Inventory["used"] = new Map();
 

@@ -1,7 +1,7 @@
 /** Explains a Pending pod that would fit on its own, but is scheduled only together with its gang. */
-import type { PlacedPod, PlacementCluster } from "../placement/cluster.js";
-import type { Explanation } from "./explain.js";
-import type { NodeAnswer } from "./node-answer.js";
+import type { PlacedPod, PlacementCluster } from "../placement/cluster.ts";
+import type { Explanation } from "./explain.ts";
+import type { NodeAnswer } from "./node-answer.ts";
 
 /** Returns undefined unless the pod is a Pending member of a gang. */
 export function explainGang(

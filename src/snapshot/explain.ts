@@ -3,26 +3,26 @@
  * that would help.
  */
 
-import { assert } from "../base/assert.js";
-import { formatQuantity } from "../base/units/quantity.js";
-import { bindingOf } from "../outages/diagnosis/binding.js";
-import { keyOfInfo, type PlacedPod, type PlacementCluster } from "../placement/cluster.js";
-import { pendingPods } from "../placement/schedule.js";
-import type { Decision, Rejection } from "../policies/framework/decision.js";
-import type { FilterDiagnosis } from "../policies/framework/diagnosis.js";
-import { excludedByPreFilter, pendingReasonsOf } from "../policies/framework/failure.js";
-import { withObstacles } from "../policies/framework/obstacles.js";
-import type { PreemptionResult } from "../policies/framework/post-filter.js";
-import { type BindingConstraint, constraintOf } from "../report/phrases/constraints.js";
-import { causesOf } from "./causes.js";
-import { deviceRelief } from "./device-causes.js";
-import { explainGang } from "./explain-gang.js";
-import { fixesFor } from "./fixes.js";
-import { isOneRemovalEnough, quantityOf, shortagesOf } from "./fixes-resources.js";
-import { evaluateForGroup } from "./group-suggestions.js";
-import type { NodeAnswer } from "./node-answer.js";
-import { Sandbox } from "./sandbox.js";
-import { type Suggestion, suggest } from "./suggestions.js";
+import { assert } from "../base/assert.ts";
+import { formatQuantity } from "../base/units/quantity.ts";
+import { bindingOf } from "../outages/diagnosis/binding.ts";
+import { keyOfInfo, type PlacedPod, type PlacementCluster } from "../placement/cluster.ts";
+import { pendingPods } from "../placement/schedule.ts";
+import type { Decision, Rejection } from "../policies/framework/decision.ts";
+import type { FilterDiagnosis } from "../policies/framework/diagnosis.ts";
+import { excludedByPreFilter, pendingReasonsOf } from "../policies/framework/failure.ts";
+import { withObstacles } from "../policies/framework/obstacles.ts";
+import type { PreemptionResult } from "../policies/framework/post-filter.ts";
+import { type BindingConstraint, constraintOf } from "../report/phrases/constraints.ts";
+import { causesOf } from "./causes.ts";
+import { deviceRelief } from "./device-causes.ts";
+import { explainGang } from "./explain-gang.ts";
+import { fixesFor } from "./fixes.ts";
+import { isOneRemovalEnough, quantityOf, shortagesOf } from "./fixes-resources.ts";
+import { evaluateForGroup } from "./group-suggestions.ts";
+import type { NodeAnswer } from "./node-answer.ts";
+import { Sandbox } from "./sandbox.ts";
+import { type Suggestion, suggest } from "./suggestions.ts";
 
 export type Preemption =
   | {

@@ -1,11 +1,11 @@
 /** Formats the explanation of a pod's scheduling result, such as why it is Pending, for the terminal. */
 
-import { counted, listLines, tableBlocks } from "../base/text-table.js";
-import { formatQuantity, parseQuantity } from "../base/units/quantity.js";
-import { describeChanges, namesText } from "./change-text.js";
-import { type Explanation, eventNote, type Preemption } from "./explain.js";
-import type { NodeAnswer, NodeShortage } from "./node-answer.js";
-import type { Suggestion } from "./suggestions.js";
+import { counted, listLines, tableBlocks } from "../base/text-table.ts";
+import { formatQuantity, parseQuantity } from "../base/units/quantity.ts";
+import { describeChanges, namesText } from "./change-text.ts";
+import { type Explanation, eventNote, type Preemption } from "./explain.ts";
+import type { NodeAnswer, NodeShortage } from "./node-answer.ts";
+import type { Suggestion } from "./suggestions.ts";
 
 /** Up to this many nodes are listed individually. Beyond that, rejected nodes are grouped by reason. */
 const NODES_SHOWN = 20;

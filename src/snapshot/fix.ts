@@ -1,5 +1,5 @@
 /** A set of changes that would let a Pending pod be scheduled. */
-import type { Change } from "./changes.js";
+import type { Change } from "./changes.ts";
 
 export interface Fix {
   readonly side: Side;

@@ -1,15 +1,15 @@
 /** Proposes changes that let a pod fit on a node with too few free resources. */
 
-import { formatQuantity, fromMilli, fromWhole, type Quantity } from "../base/units/quantity.js";
-import { type PlacedPod, type PlacementCluster, podKey } from "../placement/cluster.js";
-import { areSiblings, isTiedToNode } from "../placement/nodes.js";
-import type { PodInfo } from "../policies/framework/pod-info.js";
-import { CPU } from "../policies/framework/resource-ids.js";
-import { isExtendedResource } from "../policies/framework/resources.js";
-import { profileFor } from "../policies/profiles.js";
-import { type Change, roundedUp } from "./changes.js";
-import { EVICTIONS_MAX, type Fix } from "./fix.js";
-import type { Sandbox } from "./sandbox.js";
+import { formatQuantity, fromMilli, fromWhole, type Quantity } from "../base/units/quantity.ts";
+import { type PlacedPod, type PlacementCluster, podKey } from "../placement/cluster.ts";
+import { areSiblings, isTiedToNode } from "../placement/nodes.ts";
+import type { PodInfo } from "../policies/framework/pod-info.ts";
+import { CPU } from "../policies/framework/resource-ids.ts";
+import { isExtendedResource } from "../policies/framework/resources.ts";
+import { profileFor } from "../policies/profiles.ts";
+import { type Change, roundedUp } from "./changes.ts";
+import { EVICTIONS_MAX, type Fix } from "./fix.ts";
+import type { Sandbox } from "./sandbox.ts";
 
 /** The resource name of a node's pod limit. */
 const PODS = "pods";

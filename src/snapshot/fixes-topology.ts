@@ -1,16 +1,16 @@
 /** Proposes changes that let a pod satisfy its spread constraints and pod affinity on a node. */
 
-import { smallestByDoubling } from "../base/units/bisect.js";
-import type { PodAffinityTerm } from "../kube/api/affinity.js";
-import { labelOf } from "../kube/api/selectors.js";
-import { keyOfInfo, type PlacementCluster, podKey } from "../placement/cluster.js";
-import { areSiblings } from "../placement/nodes.js";
-import { hasReason, type Rejection } from "../policies/framework/decision.js";
-import type { AffinityTerm, PodInfo, SpreadConstraint } from "../policies/framework/pod-info.js";
-import type { AffinityRule, Change } from "./changes.js";
-import { EVICTIONS_MAX, type Fix, type Side } from "./fix.js";
-import type { Sandbox } from "./sandbox.js";
-import { domainsOf, hardConstraints, isCounted } from "./spread-domains.js";
+import { smallestByDoubling } from "../base/units/bisect.ts";
+import type { PodAffinityTerm } from "../kube/api/affinity.ts";
+import { labelOf } from "../kube/api/selectors.ts";
+import { keyOfInfo, type PlacementCluster, podKey } from "../placement/cluster.ts";
+import { areSiblings } from "../placement/nodes.ts";
+import { hasReason, type Rejection } from "../policies/framework/decision.ts";
+import type { AffinityTerm, PodInfo, SpreadConstraint } from "../policies/framework/pod-info.ts";
+import type { AffinityRule, Change } from "./changes.ts";
+import { EVICTIONS_MAX, type Fix, type Side } from "./fix.ts";
+import type { Sandbox } from "./sandbox.ts";
+import { domainsOf, hardConstraints, isCounted } from "./spread-domains.ts";
 
 // ── PodTopologySpread ──
 

@@ -2,28 +2,28 @@
  * Proposes changes that would remove one plugin's rejection of one node. The caller must check them with the
  * scheduler, because other plugins may still reject the node.
  */
-import type { NodeSelectorRequirement, NodeSelectorTerm } from "../kube/api/affinity.js";
-import { labelOf } from "../kube/api/selectors.js";
-import { type Taint, type Toleration, untoleratedTaints } from "../kube/api/tolerations.js";
-import { podKey } from "../placement/cluster.js";
-import { CORDON } from "../placement/displacement.js";
-import { areSiblings, isDaemonPod, isNodeDownTaint } from "../placement/nodes.js";
-import type { Rejection } from "../policies/framework/decision.js";
+import type { NodeSelectorRequirement, NodeSelectorTerm } from "../kube/api/affinity.ts";
+import { labelOf } from "../kube/api/selectors.ts";
+import { type Taint, type Toleration, untoleratedTaints } from "../kube/api/tolerations.ts";
+import { podKey } from "../placement/cluster.ts";
+import { CORDON } from "../placement/displacement.ts";
+import { areSiblings, isDaemonPod, isNodeDownTaint } from "../placement/nodes.ts";
+import type { Rejection } from "../policies/framework/decision.ts";
 import {
   compileExpression,
   compileField,
   compileNodeSelectorTerms,
   parseInt64,
-} from "../policies/framework/node-selector.js";
-import { UsedPorts } from "../policies/framework/ports.js";
-import type { ProfileSpec } from "../policies/framework/profile-spec.js";
-import type { NodeInfo } from "../policies/framework/view.js";
-import { profileFor } from "../policies/profiles.js";
-import type { Change } from "./changes.js";
-import type { Fix, Side } from "./fix.js";
-import { resourceFixes } from "./fixes-resources.js";
-import { affinityFixes, spreadFixes } from "./fixes-topology.js";
-import type { Sandbox } from "./sandbox.js";
+} from "../policies/framework/node-selector.ts";
+import { UsedPorts } from "../policies/framework/ports.ts";
+import type { ProfileSpec } from "../policies/framework/profile-spec.ts";
+import type { NodeInfo } from "../policies/framework/view.ts";
+import { profileFor } from "../policies/profiles.ts";
+import type { Change } from "./changes.ts";
+import type { Fix, Side } from "./fix.ts";
+import { resourceFixes } from "./fixes-resources.ts";
+import { affinityFixes, spreadFixes } from "./fixes-topology.ts";
+import type { Sandbox } from "./sandbox.ts";
 
 /**
  * Returns the fixes for the rejection that `sandbox` has just reported for `node`. `side` selects what a fix

@@ -1,9 +1,9 @@
 /** Evaluates suggestions for a whole group of identical Pending pods, and not only for the first. */
-import { smallestByDoubling } from "../base/units/bisect.js";
-import { keyOfInfo } from "../placement/cluster.js";
-import { type Change, changePod, isPodChange, movedPod } from "./changes.js";
-import type { Sandbox } from "./sandbox.js";
-import type { Suggestion } from "./suggestions.js";
+import { smallestByDoubling } from "../base/units/bisect.ts";
+import { keyOfInfo } from "../placement/cluster.ts";
+import { type Change, changePod, isPodChange, movedPod } from "./changes.ts";
+import type { Sandbox } from "./sandbox.ts";
+import type { Suggestion } from "./suggestions.ts";
 
 /**
  * Limits on the work for one suggested change. At most `PODS_MAX` pods of the group are tried. In a large

@@ -3,17 +3,17 @@
  * unschedulable.
  */
 
-import { type PendingReasons, podLevelReason } from "../base/metrics/pending-reasons.js";
-import type { KubernetesObject } from "../kube/api/objects.js";
-import type { Pod } from "../kube/api/pods.js";
-import { controllerOf } from "../kube/rules/snapshot/controllers.js";
-import { subjectOf } from "../kube/rules/workload-kinds.js";
-import { type PlacedPod, type PlacementCluster, podKey } from "../placement/cluster.js";
-import { recreated } from "../placement/displacement.js";
-import { isNodeDown } from "../placement/nodes.js";
-import { pendingReasonsOf } from "../policies/framework/failure.js";
-import { withObstacles } from "../policies/framework/obstacles.js";
-import { movedPod } from "./changes.js";
+import { type PendingReasons, podLevelReason } from "../base/metrics/pending-reasons.ts";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import type { Pod } from "../kube/api/pods.ts";
+import { controllerOf } from "../kube/rules/snapshot/controllers.ts";
+import { subjectOf } from "../kube/rules/workload-kinds.ts";
+import { type PlacedPod, type PlacementCluster, podKey } from "../placement/cluster.ts";
+import { recreated } from "../placement/displacement.ts";
+import { isNodeDown } from "../placement/nodes.ts";
+import { pendingReasonsOf } from "../policies/framework/failure.ts";
+import { withObstacles } from "../policies/framework/obstacles.ts";
+import { movedPod } from "./changes.ts";
 
 export interface Headroom {
   /** The `namespace/name` of the pod that was copied. */

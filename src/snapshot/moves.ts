@@ -3,11 +3,11 @@
  * free capacity but it is fragmented.
  */
 
-import type { PlacedPod } from "../placement/cluster.js";
-import { isNodeDown } from "../placement/nodes.js";
-import type { Change } from "./changes.js";
-import { isMovable, podsToRemove, shortagesOf, shortfallOf } from "./fixes-resources.js";
-import type { Sandbox } from "./sandbox.js";
+import type { PlacedPod } from "../placement/cluster.ts";
+import { isNodeDown } from "../placement/nodes.ts";
+import type { Change } from "./changes.ts";
+import { isMovable, podsToRemove, shortagesOf, shortfallOf } from "./fixes-resources.ts";
+import type { Sandbox } from "./sandbox.ts";
 
 /**
  * The length limit for a chain of moves. A pod that is moved may make another pod move in turn, but that

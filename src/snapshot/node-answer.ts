@@ -1,7 +1,7 @@
 /** The scheduler's verdict on one node for one pod. */
 
-import type { RejectionCode } from "../policies/framework/decision.js";
-import type { ScoreDetail } from "../policies/framework/diagnosis.js";
+import type { RejectionCode } from "../policies/framework/decision.ts";
+import type { ScoreDetail } from "../policies/framework/diagnosis.ts";
 
 export type NodeAnswer =
   | {

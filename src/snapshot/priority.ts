@@ -1,9 +1,9 @@
 /** Finds the priority at which a pod could be scheduled by preemption. */
 
-import { keyOfInfo, podKey } from "../placement/cluster.js";
-import { areSiblings, isDaemonPod } from "../placement/nodes.js";
-import type { Change } from "./changes.js";
-import type { Sandbox } from "./sandbox.js";
+import { keyOfInfo, podKey } from "../placement/cluster.ts";
+import { areSiblings, isDaemonPod } from "../placement/nodes.ts";
+import type { Change } from "./changes.ts";
+import type { Sandbox } from "./sandbox.ts";
 
 /**
  * The built-in PriorityClass for pods that are essential to their node (pkg/apis/scheduling/v1/helpers.go).

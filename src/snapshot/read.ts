@@ -1,19 +1,19 @@
 /** Reads snapshots and manifests from files, and reports the content that Seatrial does not model. */
 
-import type { Severity } from "../base/problem.js";
-import type { WarningKind } from "../base/warnings.js";
-import { describesDevices } from "../kube/api/devices.js";
-import type { KubernetesObject } from "../kube/api/objects.js";
-import { isCustomGroup } from "../kube/read/api-groups.js";
-import type { Field } from "../kube/read/field.js";
-import type { FileSource } from "../kube/read/files.js";
-import { isHarmless } from "../kube/read/harmless-kinds.js";
-import { readDocuments } from "../kube/read/json-documents.js";
-import { readManifests } from "../kube/read/manifests.js";
-import { type AutoscaledGroup, NodeGroupReader } from "../kube/read/node-groups.js";
-import type { Problems } from "../kube/read/problems.js";
-import { deployedFiles } from "../kube/read/unlisted-files.js";
-import type { YamlDocument } from "../kube/read/yaml-document.js";
+import type { Severity } from "../base/problem.ts";
+import type { WarningKind } from "../base/warnings.ts";
+import { describesDevices } from "../kube/api/devices.ts";
+import type { KubernetesObject } from "../kube/api/objects.ts";
+import { isCustomGroup } from "../kube/read/api-groups.ts";
+import type { Field } from "../kube/read/field.ts";
+import type { FileSource } from "../kube/read/files.ts";
+import { isHarmless } from "../kube/read/harmless-kinds.ts";
+import { readDocuments } from "../kube/read/json-documents.ts";
+import { readManifests } from "../kube/read/manifests.ts";
+import { type AutoscaledGroup, NodeGroupReader } from "../kube/read/node-groups.ts";
+import type { Problems } from "../kube/read/problems.ts";
+import { deployedFiles } from "../kube/read/unlisted-files.ts";
+import type { YamlDocument } from "../kube/read/yaml-document.ts";
 
 /** A Kubernetes object as written in its file. */
 export type RawObject = Readonly<Record<string, unknown>>;

@@ -1,8 +1,8 @@
 /** Scales down a pod's container requests to a given total. */
 
-import type { Quantity } from "../base/units/quantity.js";
-import type { Container, ResourceRequirements } from "../kube/api/containers.js";
-import { isSidecar, type PodSpec, sidecarsOf } from "../kube/api/pods.js";
+import type { Quantity } from "../base/units/quantity.ts";
+import type { Container, ResourceRequirements } from "../kube/api/containers.ts";
+import { isSidecar, type PodSpec, sidecarsOf } from "../kube/api/pods.ts";
 
 const MILLI = 1_000_000n;
 const UNIT = 1_000_000_000n;

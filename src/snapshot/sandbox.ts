@@ -1,12 +1,12 @@
 /** A copy of the cluster in which changes can be tried for one pod and then rolled back. */
 
-import { assert } from "../base/assert.js";
-import type { Node } from "../kube/api/nodes.js";
-import type { Pod } from "../kube/api/pods.js";
-import type { PlacedPod, PlacementCluster } from "../placement/cluster.js";
-import { daemonPodsFor, nodeLike } from "../placement/nodes.js";
-import type { Rejection } from "../policies/framework/decision.js";
-import type { PodInfo } from "../policies/framework/pod-info.js";
+import { assert } from "../base/assert.ts";
+import type { Node } from "../kube/api/nodes.ts";
+import type { Pod } from "../kube/api/pods.ts";
+import type { PlacedPod, PlacementCluster } from "../placement/cluster.ts";
+import { daemonPodsFor, nodeLike } from "../placement/nodes.ts";
+import type { Rejection } from "../policies/framework/decision.ts";
+import type { PodInfo } from "../policies/framework/pod-info.ts";
 import {
   type Change,
   changeNode,
@@ -15,7 +15,7 @@ import {
   isPodChange,
   labelledNode,
   movedPod,
-} from "./changes.js";
+} from "./changes.ts";
 
 /**
  * A cost estimate for the search budget. A plugin that counts this many pods for an affinity or spread

@@ -1,10 +1,10 @@
 /** Counts the pods in each domain of a spread constraint, for explanations and suggestions. */
-import { labelOf } from "../kube/api/selectors.js";
-import { untoleratedTaints } from "../kube/api/tolerations.js";
-import type { PlacementCluster } from "../placement/cluster.js";
-import { isNodeDown } from "../placement/nodes.js";
-import type { PodInfo, SpreadConstraint } from "../policies/framework/pod-info.js";
-import type { NodeInfo } from "../policies/framework/view.js";
+import { labelOf } from "../kube/api/selectors.ts";
+import { untoleratedTaints } from "../kube/api/tolerations.ts";
+import type { PlacementCluster } from "../placement/cluster.ts";
+import { isNodeDown } from "../placement/nodes.ts";
+import type { PodInfo, SpreadConstraint } from "../policies/framework/pod-info.ts";
+import type { NodeInfo } from "../policies/framework/view.ts";
 
 interface Domain {
   pods: number;

@@ -6,22 +6,22 @@
  * The suggestions of `explain` come from a limited search. There are none for volume plugins or for your own plugins.
  */
 
-import { pendingReasonSet } from "../base/metrics/pending-reasons.js";
-import type { Labels } from "../kube/api/metadata.js";
-import { LABEL_HOSTNAME } from "../kube/api/well-known.js";
-import { placeOf } from "../kube/read/snapshot.js";
-import { podKey } from "../placement/cluster.js";
-import { isNodeDown } from "../placement/nodes.js";
-import type { Rejection } from "../policies/framework/decision.js";
-import { obstaclesByNode } from "../policies/framework/obstacles.js";
-import { type Change, isPodChange } from "./changes.js";
-import type { Fix, Side } from "./fix.js";
-import { fixesFor } from "./fixes.js";
-import { shortfallOf } from "./fixes-resources.js";
-import { movesFor } from "./moves.js";
-import { priorityFor } from "./priority.js";
-import type { Sandbox } from "./sandbox.js";
-import { hardConstraints } from "./spread-domains.js";
+import { pendingReasonSet } from "../base/metrics/pending-reasons.ts";
+import type { Labels } from "../kube/api/metadata.ts";
+import { LABEL_HOSTNAME } from "../kube/api/well-known.ts";
+import { placeOf } from "../kube/read/snapshot.ts";
+import { podKey } from "../placement/cluster.ts";
+import { isNodeDown } from "../placement/nodes.ts";
+import type { Rejection } from "../policies/framework/decision.ts";
+import { obstaclesByNode } from "../policies/framework/obstacles.ts";
+import { type Change, isPodChange } from "./changes.ts";
+import type { Fix, Side } from "./fix.ts";
+import { fixesFor } from "./fixes.ts";
+import { shortfallOf } from "./fixes-resources.ts";
+import { movesFor } from "./moves.ts";
+import { priorityFor } from "./priority.ts";
+import type { Sandbox } from "./sandbox.ts";
+import { hardConstraints } from "./spread-domains.ts";
 
 /** A set of changes that together make the pod schedulable. */
 export interface Suggestion {

@@ -1,7 +1,7 @@
 /** Computes the requested and allocatable resources of each zone. */
-import { placeOf } from "../kube/read/snapshot.js";
-import type { PlacementCluster } from "../placement/cluster.js";
-import { isNodeDown } from "../placement/nodes.js";
+import { placeOf } from "../kube/read/snapshot.ts";
+import type { PlacementCluster } from "../placement/cluster.ts";
+import { isNodeDown } from "../placement/nodes.ts";
 
 export interface ResourceTotals {
   readonly requested: number;

@@ -1,8 +1,8 @@
 /** The routing between centres: its settings, the choice of a detour, and the delay and loss along it. */
-import type { Micros } from "../base/units/time.js";
-import type { Variate } from "../base/units/variate.js";
-import { mean, quantile } from "../engine/variates.js";
-import { type Link, linkBetween, type Topology } from "./topology.js";
+import type { Micros } from "../base/units/time.ts";
+import type { Variate } from "../base/units/variate.ts";
+import { mean, quantile } from "../engine/variates.ts";
+import { type Link, linkBetween, type Topology } from "./topology.ts";
 
 /** Two routers send each other a message at every interval, and give the link up if none arrives within the timeout. */
 export interface Liveness {

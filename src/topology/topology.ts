@@ -4,12 +4,12 @@
  * model tracks which parts are partitioned, powered off or failed.
  */
 
-import { assert } from "../base/assert.js";
-import type { Variate } from "../base/units/variate.js";
-import type { Labels, ResourceList } from "../kube/api/metadata.js";
-import type { Taint } from "../kube/api/tolerations.js";
-import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE, machineLabels } from "../kube/api/well-known.js";
-import type { Routing } from "./routing.js";
+import { assert } from "../base/assert.ts";
+import type { Variate } from "../base/units/variate.ts";
+import type { Labels, ResourceList } from "../kube/api/metadata.ts";
+import type { Taint } from "../kube/api/tolerations.ts";
+import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE, machineLabels } from "../kube/api/well-known.ts";
+import type { Routing } from "./routing.ts";
 
 export { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE };
 /** Seatrial's own label, because Kubernetes has no well-known label for racks. */

@@ -1,3 +1,3 @@
-import { answersOf, isOfDesigns, testAnswers } from "./harness/answers.js";
+import { answersOf, isOfDesigns, testAnswers } from "./harness/answers.ts";
 
 testAnswers("plan", answersOf("plan").filter(isOfDesigns));

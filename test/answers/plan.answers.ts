@@ -1,4 +1,4 @@
-import { answersOf, isOfDesigns, testAnswers } from "./harness/answers.js";
+import { answersOf, isOfDesigns, testAnswers } from "./harness/answers.ts";
 
 testAnswers(
   "plan",

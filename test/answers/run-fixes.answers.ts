@@ -1,3 +1,3 @@
-import { answersOf, isOfFixes, testAnswers } from "./harness/answers.js";
+import { answersOf, isOfFixes, testAnswers } from "./harness/answers.ts";
 
 testAnswers("run", answersOf("run").filter(isOfFixes));

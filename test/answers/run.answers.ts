@@ -1,4 +1,4 @@
-import { answersOf, isOfFixes, testAnswers } from "./harness/answers.js";
+import { answersOf, isOfFixes, testAnswers } from "./harness/answers.ts";
 
 testAnswers(
   "run",

@@ -1,3 +1,3 @@
-import { testAnswers } from "./harness/answers.js";
+import { testAnswers } from "./harness/answers.ts";
 
 testAnswers("worst");

@@ -8,14 +8,14 @@ import { afterAll, expect, it, vi } from "vitest";
 const folder = mkdtempSync(join(tmpdir(), "seatrial-upgrade-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-vi.mock("../../src/base/package-files.js", async (importOriginal) => ({
+vi.mock("../../src/base/package-files.ts", async (importOriginal) => ({
   ...(await importOriginal<object>()),
   builtFile: (path: string) => pathToFileURL(join(folder, path)),
 }));
 
 function startProcess() {
   vi.resetModules();
-  return import("../../src/app/cli/user-cache.js");
+  return import("../../src/app/cli/user-cache.ts");
 }
 
 it("keeps the results of the old code from the new build", async () => {

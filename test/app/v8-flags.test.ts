@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
-import { v8FlagsFor } from "../../src/app/cli/v8-flags.js";
+import { v8FlagsFor } from "../../src/app/cli/v8-flags.ts";
 
 const NODE_26 = "14.6.202.34-node.20";
 

@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { GUIDES } from "../docs/pages.js";
-import { ROOT, SOURCES } from "./sources.js";
+import { GUIDES } from "../docs/pages.ts";
+import { ROOT, SOURCES } from "./sources.ts";
 
 /** Matches a command as text, and as a list of words. */
 const THROUGH_NPX = /\b(?:npx|npm exec)(?:\s+-\S*)*\s+seatrial|"npx"/;

@@ -3,7 +3,7 @@
  * an uninitialised binding. `import type` is erased by the compiler and `import()` runs later, so neither counts.
  */
 import { describe, expect, it } from "vitest";
-import { parse, SOURCES, type SourceFile, valueImports } from "./sources.js";
+import { parse, SOURCES, type SourceFile, valueImports } from "./sources.ts";
 
 describe("the imports of src", () => {
   it("form no cycle that carries values", () => {

@@ -1,6 +1,6 @@
 /** Everything that decides a label is in `assessment`. The other folders ask it for a whole judgement, and cannot make one. */
 import { expect, it } from "vitest";
-import { parse, SOURCES, type SourceFile } from "./sources.js";
+import { parse, SOURCES, type SourceFile } from "./sources.ts";
 
 /** The functions from which a judgement is put together. */
 const BUILDING_BLOCKS = [

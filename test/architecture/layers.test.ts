@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { localImports, parse, ROOT, SOURCES, type SourceFile, valueImports } from "./sources.js";
+import { localImports, parse, ROOT, SOURCES, type SourceFile, valueImports } from "./sources.ts";
 
 const RANDOM = ["engine/random.ts", "engine/variates.ts"];
 const WORKLOAD_KINDS = "kube/rules/workload-kinds.ts";

@@ -4,7 +4,7 @@
  */
 import { type ESTree, parseSync, Visitor } from "rolldown/utils";
 import { expect, it } from "vitest";
-import { SOURCES } from "./sources.js";
+import { SOURCES } from "./sources.ts";
 
 const SENTENCE_WORDS = 3;
 /** An assertion's message names an invariant. That of `BadInput` rejects the input, so there is no result to word. */

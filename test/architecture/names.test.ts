@@ -1,6 +1,6 @@
 /** Checks that the general names which many folders could claim have one meaning each. */
 import { expect, it } from "vitest";
-import { SOURCES } from "./sources.js";
+import { SOURCES } from "./sources.ts";
 
 it.each([
   ["Trial", "base/check/result.ts"],

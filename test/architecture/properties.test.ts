@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { ROOT } from "./sources.js";
+import { ROOT } from "./sources.ts";
 
 const NOT_AWAITED = /(?<!await )\bfc\s*\.assert\(/;
 

@@ -8,7 +8,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { ROOT, SOURCES } from "./sources.js";
+import { ROOT, SOURCES } from "./sources.ts";
 
 /** Fewer words are usually a name or a term, such as "the API server". */
 const PHRASE_WORDS = 5;

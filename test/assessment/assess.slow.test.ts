@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { app } from "../outages/company.js";
-import { HOST, resultOf, rto, specOf, spread } from "./challenge/support.js";
-import { atRiskOf, LOSS, luckyWith, WEB } from "./lucky-placement.js";
+import { app } from "../outages/company.ts";
+import { HOST, resultOf, rto, specOf, spread } from "./challenge/support.ts";
+import { atRiskOf, LOSS, luckyWith, WEB } from "./lucky-placement.ts";
 
 describe("a run with the file's own failures", () => {
   it("has the risk of failures that share their runs", async () => {

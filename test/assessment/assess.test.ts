@@ -1,22 +1,22 @@
 import { describe, expect, it } from "vitest";
-import { runReport } from "../../src/app/experiments/scenario.js";
-import { challengeAlone } from "../../src/assessment/assess.js";
-import { FailedTrial } from "../../src/assessment/challenge/errors.js";
-import { policyErrorOf } from "../../src/assessment/challenge/policy-errors.js";
-import type { PlacementFindings } from "../../src/assessment/challenge/risks.js";
-import { stepFamilies } from "../../src/assessment/challenge/step-families.js";
-import { isWitness, witnessOf } from "../../src/assessment/challenge/witness-scenario.js";
-import { joinedFindings } from "../../src/assessment/choice/candidates.js";
-import { missingChallenge } from "../../src/assessment/judgement/reasons.js";
-import { present } from "../../src/base/assert.js";
-import { PolicyRunError } from "../../src/base/policy-run-error.js";
-import type { PolicyModel } from "../../src/cluster/model/model.js";
-import { storedRun } from "../../src/experiments/runner/runs.js";
-import { omissionSentence } from "../../src/report/summary/omissions.js";
-import type { Scenario } from "../../src/scenario/schema/scenario.js";
-import { partly } from "../hand-made.js";
-import { openedOf, resultOf, rto, specOf } from "./challenge/support.js";
-import { atRiskOf, LOSS, luckyWith, PODS, WEB } from "./lucky-placement.js";
+import { runReport } from "../../src/app/experiments/scenario.ts";
+import { challengeAlone } from "../../src/assessment/assess.ts";
+import { FailedTrial } from "../../src/assessment/challenge/errors.ts";
+import { policyErrorOf } from "../../src/assessment/challenge/policy-errors.ts";
+import type { PlacementFindings } from "../../src/assessment/challenge/risks.ts";
+import { stepFamilies } from "../../src/assessment/challenge/step-families.ts";
+import { isWitness, witnessOf } from "../../src/assessment/challenge/witness-scenario.ts";
+import { joinedFindings } from "../../src/assessment/choice/candidates.ts";
+import { missingChallenge } from "../../src/assessment/judgement/reasons.ts";
+import { present } from "../../src/base/assert.ts";
+import { PolicyRunError } from "../../src/base/policy-run-error.ts";
+import type { PolicyModel } from "../../src/cluster/model/model.ts";
+import { storedRun } from "../../src/experiments/runner/runs.ts";
+import { omissionSentence } from "../../src/report/summary/omissions.ts";
+import type { Scenario } from "../../src/scenario/schema/scenario.ts";
+import { partly } from "../hand-made.ts";
+import { openedOf, resultOf, rto, specOf } from "./challenge/support.ts";
+import { atRiskOf, LOSS, luckyWith, PODS, WEB } from "./lucky-placement.ts";
 
 describe("a run with the file's own failures", () => {
   it("searches no placement for an objective that one Service misses already", async () => {

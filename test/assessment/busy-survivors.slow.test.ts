@@ -1,8 +1,8 @@
 /** Each pod may use one core. After the loss of a centre, four of the six are left. */
 
 import { expect, it } from "vitest";
-import { resultOf } from "./challenge/support.js";
-import { shopOf } from "./states/shops.js";
+import { resultOf } from "./challenge/support.ts";
+import { shopOf } from "./states/shops.ts";
 
 const LOSS = {
   replications: 1,

@@ -4,10 +4,10 @@ import {
   experimentFails,
   type PlanEnd,
   planFails,
-} from "../../src/assessment/exit-code.js";
-import type { Judgement } from "../../src/assessment/judgement/judge.js";
-import { REASONS, type Reason, type ReasonKind } from "../../src/assessment/judgement/reasons.js";
-import { type Partly, partly } from "../hand-made.js";
+} from "../../src/assessment/exit-code.ts";
+import type { Judgement } from "../../src/assessment/judgement/judge.ts";
+import { REASONS, type Reason, type ReasonKind } from "../../src/assessment/judgement/reasons.ts";
+import { type Partly, partly } from "../hand-made.ts";
 
 const MET: Judgement = { result: "met", reasons: [] };
 const because = (kind: ReasonKind): Judgement => ({

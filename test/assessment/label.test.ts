@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { missingChallenge, type PlanReasonKind } from "../../src/assessment/judgement/reasons.js";
-import { fixLabelOf, labelOf, partialFailLabel, planLabelOf } from "../../src/assessment/label.js";
+import { missingChallenge, type PlanReasonKind } from "../../src/assessment/judgement/reasons.ts";
+import { fixLabelOf, labelOf, partialFailLabel, planLabelOf } from "../../src/assessment/label.ts";
 
 const DECLINED = missingChallenge({ cause: "declined" });
 

@@ -1,8 +1,8 @@
 /** Two pods that are spread over nodes only. With this seed, the scenario's own runs have them in different centres. */
-import { present } from "../../src/base/assert.js";
-import { RECOVERY_COLUMNS, recoveryCsvRows } from "../../src/outages/recovery-csv.js";
-import { app } from "../outages/company.js";
-import { HOST, type resultOf, rto, specOf, spread } from "./challenge/support.js";
+import { present } from "../../src/base/assert.ts";
+import { RECOVERY_COLUMNS, recoveryCsvRows } from "../../src/outages/recovery-csv.ts";
+import { app } from "../outages/company.ts";
+import { HOST, type resultOf, rto, specOf, spread } from "./challenge/support.ts";
 
 export const WEB = "deployment/default/web";
 export const LOSS = { name: "a", kind: "power", scope: { centre: "a" }, at: "3m" };

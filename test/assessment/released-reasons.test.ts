@@ -1,17 +1,17 @@
 import { describe, expect, it } from "vitest";
-import { storedOutcomes } from "../../src/assessment/choice/variants/stored-outcomes.js";
-import { judge } from "../../src/assessment/judgement/judge.js";
-import { REASONS, type Reason, ranked } from "../../src/assessment/judgement/reasons.js";
+import { storedOutcomes } from "../../src/assessment/choice/variants/stored-outcomes.ts";
+import { judge } from "../../src/assessment/judgement/judge.ts";
+import { REASONS, type Reason, ranked } from "../../src/assessment/judgement/reasons.ts";
 import {
   DESIGN_TRIAL,
   type ReleasedOmission,
   type ReleasedReason,
   WITH_OMISSION,
   WITH_REASONS,
-} from "../../src/assessment/released-reasons.js";
-import { withCurrentNames, withFormerNames } from "../../src/base/translation.js";
-import type { Objective } from "../../src/scenario/objectives.js";
-import { partly } from "../hand-made.js";
+} from "../../src/assessment/released-reasons.ts";
+import { withCurrentNames, withFormerNames } from "../../src/base/translation.ts";
+import type { Objective } from "../../src/scenario/objectives.ts";
+import { partly } from "../hand-made.ts";
 
 /** Every kind that has been released, from the highest rank to the lowest. */
 const RELEASED_KINDS = `

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
-import { withSurvivors } from "../../src/assessment/survivors.js";
-import type { CauseRow } from "../../src/base/metrics/causes.js";
-import { measurement } from "../../src/base/metrics/metric-table.js";
-import { HOUR, MINUTE } from "../../src/base/units/time.js";
-import type { StateLoad } from "../../src/outages/survivor-types.js";
-import { trialFactsOf } from "../../src/outages/trial-facts.js";
-import { partly, seconds } from "../hand-made.js";
-import { app, company } from "../outages/company.js";
-import { inputOf, type Run, runOf } from "../report/hand-made-runs.js";
+import { withSurvivors } from "../../src/assessment/survivors.ts";
+import type { CauseRow } from "../../src/base/metrics/causes.ts";
+import { measurement } from "../../src/base/metrics/metric-table.ts";
+import { HOUR, MINUTE } from "../../src/base/units/time.ts";
+import type { StateLoad } from "../../src/outages/survivor-types.ts";
+import { trialFactsOf } from "../../src/outages/trial-facts.ts";
+import { partly, seconds } from "../hand-made.ts";
+import { app, company } from "../outages/company.ts";
+import { inputOf, type Run, runOf } from "../report/hand-made-runs.ts";
 
 const [WEB, SERVICE] = ["deployment/default/web", "service/default/web"];
 

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
-import { displayed, displayNameOf, withDisplayNames } from "../../src/base/display-names.js";
-import { tableLines } from "../../src/base/text-table.js";
-import { cutToWidth, widthOf } from "../../src/base/text-width.js";
-import { closestKnown, knownName, withShownNames } from "../../src/base/typed-names.js";
-import type { Table } from "../../src/experiments/results/columns.js";
-import { csvChunks, rowChunks } from "../../src/experiments/results/csv.js";
-import { withDisplayColumn } from "../../src/experiments/results/display-column.js";
-import { htmlWithDisplayNames } from "../../src/report/report-html.js";
-import { wrapped } from "../../src/report/terminal/wrap.js";
+import { displayed, displayNameOf, withDisplayNames } from "../../src/base/display-names.ts";
+import { tableLines } from "../../src/base/text-table.ts";
+import { cutToWidth, widthOf } from "../../src/base/text-width.ts";
+import { closestKnown, knownName, withShownNames } from "../../src/base/typed-names.ts";
+import type { Table } from "../../src/experiments/results/columns.ts";
+import { csvChunks, rowChunks } from "../../src/experiments/results/csv.ts";
+import { withDisplayColumn } from "../../src/experiments/results/display-column.ts";
+import { htmlWithDisplayNames } from "../../src/report/report-html.ts";
+import { wrapped } from "../../src/report/terminal/wrap.ts";
 
 const NAMES = {
   "service/default/svc-0a1b2c3d": "网上银行",

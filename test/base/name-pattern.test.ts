@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { namePattern } from "../../src/base/name-pattern.js";
+import { namePattern } from "../../src/base/name-pattern.ts";
 
 it("treats * as any characters and everything else as literal", () => {
   expect(namePattern("deployment/*/web").test("deployment/shop/web")).toBe(true);

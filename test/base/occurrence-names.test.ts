@@ -6,7 +6,7 @@ import {
   occurrenceName,
   partsOfName,
   standardName,
-} from "../../src/base/failures/occurrence-names.js";
+} from "../../src/base/failures/occurrence-names.ts";
 
 it.each(["power", distinctFailureName("a node lost", 2)])(
   "finds the failure %s for each of its occurrences",

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { type Assumption, assumed } from "../../src/base/assumption.js";
-import { planAssumptionRecords, WITH_ASSUMPTIONS } from "../../src/base/released-assumptions.js";
-import { withCurrentNames, withFormerNames } from "../../src/base/translation.js";
+import { type Assumption, assumed } from "../../src/base/assumption.ts";
+import { planAssumptionRecords, WITH_ASSUMPTIONS } from "../../src/base/released-assumptions.ts";
+import { withCurrentNames, withFormerNames } from "../../src/base/translation.ts";
 
 const file = "scenario.yaml";
 const STATED: Assumption = { text: "a guess", file, line: 3 };

@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
-import type { Problem } from "../../src/base/problem.js";
-import { newOmission, unmodelledAmong } from "../../src/base/problem.js";
+import type { Problem } from "../../src/base/problem.ts";
+import { newOmission, unmodelledAmong } from "../../src/base/problem.ts";
 import {
   omissionsIn,
   uncheckedRecord,
   unmodelledIn,
   unmodelledRecord,
-} from "../../src/base/released-problems.js";
+} from "../../src/base/released-problems.ts";
 
 const WARNING: Problem = {
   file: "apps/a.yaml",

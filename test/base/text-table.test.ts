@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { fittedTableLines, listLines, shortenedRows, tableLines } from "../../src/base/text-table.js";
+import { fittedTableLines, listLines, shortenedRows, tableLines } from "../../src/base/text-table.ts";
 
 const TABLE = {
   header: ["zone", "pool", "nodes", "pods", "note"],

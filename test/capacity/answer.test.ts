@@ -1,17 +1,17 @@
 /** What the answer of a plan shows first. Each node has 4 CPUs, and each pod requests one. */
 
 import { afterAll, describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { shortenedRows } from "../../src/base/text-table.js";
-import { findPlan } from "../../src/capacity/plan-capacity.js";
-import type { PlanOptions } from "../../src/capacity/plan-options.js";
-import { planAnswer } from "../../src/report/plan/answer.js";
-import { libraryVerdict } from "../../src/report/plan/opening.js";
-import { Workspace } from "../app/cli/harness.js";
-import { sampleNoHistory } from "../assessment/challenge/no-history.js";
-import { sentencesWith } from "../printed-text.js";
-import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
-import { simulateOneSeed } from "./one-seed.js";
+import { present } from "../../src/base/assert.ts";
+import { shortenedRows } from "../../src/base/text-table.ts";
+import { findPlan } from "../../src/capacity/plan-capacity.ts";
+import type { PlanOptions } from "../../src/capacity/plan-options.ts";
+import { planAnswer } from "../../src/report/plan/answer.ts";
+import { libraryVerdict } from "../../src/report/plan/opening.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { sampleNoHistory } from "../assessment/challenge/no-history.ts";
+import { sentencesWith } from "../printed-text.ts";
+import { nodePool, workloadOf, writeScenario } from "../small-scenario.ts";
+import { simulateOneSeed } from "./one-seed.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,9 +1,9 @@
 /** The pods that a plan holds for a HorizontalPodAutoscaler whose target is 60 % of one core. */
 import { afterAll, describe, expect, it } from "vitest";
-import { findPlan } from "../../src/capacity/plan-capacity.js";
-import type { PlanOptions } from "../../src/capacity/plan-options.js";
-import { Workspace } from "../app/cli/harness.js";
-import { autoscalerOf, nodePool, serviceOf, workloadOf, writeScenario } from "../small-scenario.js";
+import { findPlan } from "../../src/capacity/plan-capacity.ts";
+import type { PlanOptions } from "../../src/capacity/plan-options.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { autoscalerOf, nodePool, serviceOf, workloadOf, writeScenario } from "../small-scenario.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,15 +1,15 @@
 /** Plans for a workload with a HorizontalPodAutoscaler. Each node has 4 CPUs, and each pod requests one. */
 
 import { afterAll, describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { findPlan } from "../../src/capacity/plan-capacity.js";
-import type { PlanOptions } from "../../src/capacity/plan-options.js";
-import { planReport } from "../../src/report/data/plan.js";
-import { planAnswer } from "../../src/report/plan/answer.js";
-import { mainPlanLines, rangeLines } from "../../src/report/terminal/plan.js";
-import { Workspace } from "../app/cli/harness.js";
-import { sentencesWith } from "../printed-text.js";
-import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
+import { present } from "../../src/base/assert.ts";
+import { findPlan } from "../../src/capacity/plan-capacity.ts";
+import type { PlanOptions } from "../../src/capacity/plan-options.ts";
+import { planReport } from "../../src/report/data/plan.ts";
+import { planAnswer } from "../../src/report/plan/answer.ts";
+import { mainPlanLines, rangeLines } from "../../src/report/terminal/plan.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { sentencesWith } from "../printed-text.ts";
+import { nodePool, workloadOf, writeScenario } from "../small-scenario.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

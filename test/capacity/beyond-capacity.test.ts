@@ -2,11 +2,11 @@
 
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { findPlan } from "../../src/capacity/plan-capacity.js";
-import { Workspace } from "../app/cli/harness.js";
-import { webhook } from "../check/snapshots.js";
-import { simulateOneSeed } from "./one-seed.js";
-import { container, listOf, node, ownerOf, planOf, pod, workload } from "./snapshots.js";
+import { findPlan } from "../../src/capacity/plan-capacity.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { webhook } from "../check/snapshots.ts";
+import { simulateOneSeed } from "./one-seed.ts";
+import { container, listOf, node, ownerOf, planOf, pod, workload } from "./snapshots.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type CapacityResult, findCapacity } from "../../src/capacity/bisection.js";
+import { type CapacityResult, findCapacity } from "../../src/capacity/bisection.ts";
 
 /**
  * Runs the capacity search with `met` deciding which node counts pass, and records the counts that it

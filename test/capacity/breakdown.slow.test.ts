@@ -1,17 +1,17 @@
 /** Why a plan has this many nodes. Each node has 4 CPUs, and each pod requests one, unless stated. */
 import { afterAll, describe, expect, it } from "vitest";
-import { breakdownOf } from "../../src/capacity/breakdown.js";
-import { Planner } from "../../src/capacity/plan.js";
-import { findPlan } from "../../src/capacity/plan-capacity.js";
-import type { PlanOptions } from "../../src/capacity/plan-options.js";
-import { withoutAnyRules } from "../../src/capacity/rules.js";
-import { setUpPlan } from "../../src/capacity/setup.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { openScenario } from "../../src/experiments/input/open-scenario.js";
-import { planReport } from "../../src/report/data/plan.js";
-import { planAnswer } from "../../src/report/plan/answer.js";
-import { Workspace } from "../app/cli/harness.js";
-import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
+import { breakdownOf } from "../../src/capacity/breakdown.ts";
+import { Planner } from "../../src/capacity/plan.ts";
+import { findPlan } from "../../src/capacity/plan-capacity.ts";
+import type { PlanOptions } from "../../src/capacity/plan-options.ts";
+import { withoutAnyRules } from "../../src/capacity/rules.ts";
+import { setUpPlan } from "../../src/capacity/setup.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { openScenario } from "../../src/experiments/input/open-scenario.ts";
+import { planReport } from "../../src/report/data/plan.ts";
+import { planAnswer } from "../../src/report/plan/answer.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { nodePool, workloadOf, writeScenario } from "../small-scenario.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,8 +1,8 @@
 /** Why a plan has this many nodes. Each node has 4 CPUs. breakdown.slow.test.ts has the other steps. */
 import { afterAll, expect, it } from "vitest";
-import { Workspace } from "../app/cli/harness.js";
-import { workloadOf } from "../small-scenario.js";
-import { placementPlansIn, THREE_NODES } from "./placement-plans.js";
+import { Workspace } from "../app/cli/harness.ts";
+import { workloadOf } from "../small-scenario.ts";
+import { placementPlansIn, THREE_NODES } from "./placement-plans.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -5,16 +5,16 @@
  */
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { withCounts } from "../../src/capacity/variant.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { runExperiment } from "../../src/experiments/runner/experiment.js";
-import { evaluateObjectives } from "../../src/experiments/runner/objectives.js";
-import { fileSource } from "../../src/kube/read/files.js";
-import type { NamedLoss, Survival } from "../../src/outages/survivals.js";
-import { PlanCluster } from "../../src/placement/pools/plan-cluster.js";
-import { compile } from "../../src/scenario/compile/compile.js";
-import { parseScenario, type ScenarioFile } from "../../src/scenario/scenario.js";
-import { Workspace } from "../app/cli/harness.js";
+import { withCounts } from "../../src/capacity/variant.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { runExperiment } from "../../src/experiments/runner/experiment.ts";
+import { evaluateObjectives } from "../../src/experiments/runner/objectives.ts";
+import { fileSource } from "../../src/kube/read/files.ts";
+import type { NamedLoss, Survival } from "../../src/outages/survivals.ts";
+import { PlanCluster } from "../../src/placement/pools/plan-cluster.ts";
+import { compile } from "../../src/scenario/compile/compile.ts";
+import { parseScenario, type ScenarioFile } from "../../src/scenario/scenario.ts";
+import { Workspace } from "../app/cli/harness.ts";
 
 const CASES = Number(process.env.SEATRIAL_CASES ?? 1);
 const NODES_MAX = 3;

@@ -1,11 +1,11 @@
 /** A plan by placement counts the nodes that a rule closes, and buys none that it does not need. */
 import { afterAll, expect, it } from "vitest";
-import type { PlanOptions } from "../../src/capacity/plan-options.js";
-import { setUpPlan } from "../../src/capacity/setup.js";
-import { openScenario } from "../../src/experiments/input/open-scenario.js";
-import { Workspace } from "../app/cli/harness.js";
-import { nodePool, sizedWorkload, writeScenario } from "../small-scenario.js";
-import { awayFrom, HIGH_PRIORITY, PAY_APART_FROM_GUEST, tenantWorkload } from "./tenants.js";
+import type { PlanOptions } from "../../src/capacity/plan-options.ts";
+import { setUpPlan } from "../../src/capacity/setup.ts";
+import { openScenario } from "../../src/experiments/input/open-scenario.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { nodePool, sizedWorkload, writeScenario } from "../small-scenario.ts";
+import { awayFrom, HIGH_PRIORITY, PAY_APART_FROM_GUEST, tenantWorkload } from "./tenants.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

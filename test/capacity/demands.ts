@@ -1,6 +1,6 @@
 /** Builds a `Demand` by hand, for the rules that only add up requests and capacity. */
-import type { Demand } from "../../src/placement/pools/demand.js";
-import { partly } from "../hand-made.js";
+import type { Demand } from "../../src/placement/pools/demand.ts";
+import { partly } from "../hand-made.ts";
 
 export interface Pods {
   readonly name: string;

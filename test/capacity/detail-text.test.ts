@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { objectivesText, strandedText } from "../../src/capacity/detail-text.js";
+import { objectivesText, strandedText } from "../../src/capacity/detail-text.ts";
 
 describe("the reason for a failed simulation of a plan", () => {
   const names = Array.from({ length: 100 }, (_, index) => `w${index}`);

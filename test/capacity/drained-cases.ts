@@ -1,12 +1,12 @@
 /** Random clusters with priorities, tolerations and pools that are not drained. */
-import { RandomStreams } from "../../src/engine/random.js";
-import type { Survival } from "../../src/outages/survivals.js";
-import { PlanCluster } from "../../src/placement/pools/plan-cluster.js";
-import { replicaRules } from "../../src/placement/pools/replica-rules.js";
-import { defaultProfile } from "../../src/policies/profiles.js";
-import { loadScenario } from "../../src/scenario/compile/compile.js";
-import { LABEL_POOL } from "../../src/topology/topology.js";
-import { memory } from "../scenario/support.js";
+import { RandomStreams } from "../../src/engine/random.ts";
+import type { Survival } from "../../src/outages/survivals.ts";
+import { PlanCluster } from "../../src/placement/pools/plan-cluster.ts";
+import { replicaRules } from "../../src/placement/pools/replica-rules.ts";
+import { defaultProfile } from "../../src/policies/profiles.ts";
+import { loadScenario } from "../../src/scenario/compile/compile.ts";
+import { LABEL_POOL } from "../../src/topology/topology.ts";
+import { memory } from "../scenario/support.ts";
 
 const POINTS = 200;
 

@@ -1,9 +1,9 @@
 import { afterEach, expect, it, vi } from "vitest";
-import { Planner } from "../../src/capacity/plan.js";
-import { countsOf } from "../../src/capacity/search/space.js";
-import { drainOf, drainSets } from "../../src/placement/pools/drains.js";
-import { FastScan } from "../../src/policies/fast/fast-scan.js";
-import { randomCase } from "./drained-cases.js";
+import { Planner } from "../../src/capacity/plan.ts";
+import { countsOf } from "../../src/capacity/search/space.ts";
+import { drainOf, drainSets } from "../../src/placement/pools/drains.ts";
+import { FastScan } from "../../src/policies/fast/fast-scan.ts";
+import { randomCase } from "./drained-cases.ts";
 
 afterEach(() => vi.restoreAllMocks());
 

@@ -3,12 +3,12 @@
  * tolerations and pools that are not drained. `SEATRIAL_CASES=200` runs more cases, as `npm run nightly` does.
  */
 import { expect, it } from "vitest";
-import { Planner } from "../../src/capacity/plan.js";
-import { countsOf, isMet } from "../../src/capacity/search/space.js";
-import type { PlacementCluster } from "../../src/placement/cluster.js";
-import { drainOf, drainSets, mayMoveTracked } from "../../src/placement/pools/drains.js";
-import { Placer } from "../../src/placement/sampling/placer.js";
-import { randomCase } from "./drained-cases.js";
+import { Planner } from "../../src/capacity/plan.ts";
+import { countsOf, isMet } from "../../src/capacity/search/space.ts";
+import type { PlacementCluster } from "../../src/placement/cluster.ts";
+import { drainOf, drainSets, mayMoveTracked } from "../../src/placement/pools/drains.ts";
+import { Placer } from "../../src/placement/sampling/placer.ts";
+import { randomCase } from "./drained-cases.ts";
 
 const SEEDS = [...Array(Number(process.env.SEATRIAL_CASES ?? 5)).keys()];
 

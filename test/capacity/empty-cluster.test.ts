@@ -1,9 +1,9 @@
 import { afterAll, expect, it } from "vitest";
-import { Planner } from "../../src/capacity/plan.js";
-import { setUpPlan } from "../../src/capacity/setup.js";
-import { openScenario } from "../../src/experiments/input/open-scenario.js";
-import { Workspace } from "../app/cli/harness.js";
-import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
+import { Planner } from "../../src/capacity/plan.ts";
+import { setUpPlan } from "../../src/capacity/setup.ts";
+import { openScenario } from "../../src/experiments/input/open-scenario.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { nodePool, workloadOf, writeScenario } from "../small-scenario.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,8 +1,8 @@
 import { afterAll, describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { Workspace } from "../app/cli/harness.js";
-import { nodePool, workloadOf } from "../small-scenario.js";
-import { AUTOSCALER, EIGHT_PODS, placementPlansIn, THREE_NODES } from "./placement-plans.js";
+import { present } from "../../src/base/assert.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { nodePool, workloadOf } from "../small-scenario.ts";
+import { AUTOSCALER, EIGHT_PODS, placementPlansIn, THREE_NODES } from "./placement-plans.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

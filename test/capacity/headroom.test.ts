@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { HeadroomCalculator, headroomOf } from "../../src/capacity/headroom.js";
-import { placeOf, plannedDrains } from "../../src/capacity/planned-drains.js";
-import type { PlanCluster } from "../../src/placement/pools/plan-cluster.js";
-import { type Partly, partly, TOPOLOGY } from "../hand-made.js";
-import { demandWith, type Pods } from "./demands.js";
+import { HeadroomCalculator, headroomOf } from "../../src/capacity/headroom.ts";
+import { placeOf, plannedDrains } from "../../src/capacity/planned-drains.ts";
+import type { PlanCluster } from "../../src/placement/pools/plan-cluster.ts";
+import { type Partly, partly, TOPOLOGY } from "../hand-made.ts";
+import { demandWith, type Pods } from "./demands.ts";
 
 /** Centre a has 8 CPUs in all, b has 16, and c has 4. */
 const CPUS = { "a/web": 4, "b/web": 8, "c/web": 4 };

@@ -3,12 +3,12 @@
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { findPlan } from "../../src/capacity/plan-capacity.js";
-import type { PlanOptions } from "../../src/capacity/plan-options.js";
-import { planAnswer } from "../../src/report/plan/answer.js";
-import { Workspace } from "../app/cli/harness.js";
-import { simulateOneSeed } from "./one-seed.js";
-import { container, workload } from "./snapshots.js";
+import { findPlan } from "../../src/capacity/plan-capacity.ts";
+import type { PlanOptions } from "../../src/capacity/plan-options.ts";
+import { planAnswer } from "../../src/report/plan/answer.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { simulateOneSeed } from "./one-seed.ts";
+import { container, workload } from "./snapshots.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,19 +1,19 @@
 /** Tests what a plan derives from the traffic and the load of a scenario, without simulating it. */
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { StatedDay } from "../../src/assessment/states/day.js";
-import { HOUR, MILLISECOND, MINUTE } from "../../src/base/units/time.js";
-import { bottlenecksOf, bottlenecksText } from "../../src/capacity/bottlenecks.js";
-import { withMeasuredLoad } from "../../src/capacity/measured-load.js";
-import { withBusiestMonths } from "../../src/capacity/months/busiest-months.js";
-import type { PlanOptions } from "../../src/capacity/plan-options.js";
-import type { Model } from "../../src/cluster/model/model.js";
-import { openScenario } from "../../src/experiments/input/open-scenario.js";
-import { Workspace } from "../app/cli/harness.js";
-import { specOf, textOf } from "../assessment/challenge/support.js";
-import { partly } from "../hand-made.js";
-import { app, company } from "../outages/company.js";
-import { autoscalerOf } from "../small-scenario.js";
+import { StatedDay } from "../../src/assessment/states/day.ts";
+import { HOUR, MILLISECOND, MINUTE } from "../../src/base/units/time.ts";
+import { bottlenecksOf, bottlenecksText } from "../../src/capacity/bottlenecks.ts";
+import { withMeasuredLoad } from "../../src/capacity/measured-load.ts";
+import { withBusiestMonths } from "../../src/capacity/months/busiest-months.ts";
+import type { PlanOptions } from "../../src/capacity/plan-options.ts";
+import type { Model } from "../../src/cluster/model/model.ts";
+import { openScenario } from "../../src/experiments/input/open-scenario.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { specOf, textOf } from "../assessment/challenge/support.ts";
+import { partly } from "../hand-made.ts";
+import { app, company } from "../outages/company.ts";
+import { autoscalerOf } from "../small-scenario.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

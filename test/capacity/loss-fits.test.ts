@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { lossFitsOf } from "../../src/capacity/loss-fits.js";
-import type { ScenarioSpec } from "../../src/scenario/schema/scenario.js";
-import { partly } from "../hand-made.js";
-import { app, company } from "../outages/company.js";
+import { lossFitsOf } from "../../src/capacity/loss-fits.ts";
+import type { ScenarioSpec } from "../../src/scenario/schema/scenario.ts";
+import { partly } from "../hand-made.ts";
+import { app, company } from "../outages/company.ts";
 
 const lost = (centre: string, more = {}) => ({
   name: centre,

@@ -1,14 +1,14 @@
 /** On three nodes, the two pods of web share one if the workers start first. The trials of a plan do not show that. */
 
 import { afterAll, describe, expect, it } from "vitest";
-import { findPlan } from "../../src/capacity/plan-capacity.js";
-import { planAnswer } from "../../src/report/plan/answer.js";
-import { Workspace } from "../app/cli/harness.js";
-import { limitSamples } from "../assessment/challenge/few-samples.js";
-import { HOST, rto, spread, ZONE } from "../assessment/challenge/support.js";
-import { sentencesWith } from "../printed-text.js";
-import { nodePool, serviceOf, workloadOf, writeScenario } from "../small-scenario.js";
-import { simulateOneSeed } from "./one-seed.js";
+import { findPlan } from "../../src/capacity/plan-capacity.ts";
+import { planAnswer } from "../../src/report/plan/answer.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { limitSamples } from "../assessment/challenge/few-samples.ts";
+import { HOST, rto, spread, ZONE } from "../assessment/challenge/support.ts";
+import { sentencesWith } from "../printed-text.ts";
+import { nodePool, serviceOf, workloadOf, writeScenario } from "../small-scenario.ts";
+import { simulateOneSeed } from "./one-seed.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,8 +1,8 @@
 /** Generates clusters of 50 to 300 pods of mixed sizes in three equal zones. */
-import { present } from "../../src/base/assert.js";
-import type { PlanOptions } from "../../src/capacity/plan-options.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { nodePool, workloadOf } from "../small-scenario.js";
+import { present } from "../../src/base/assert.ts";
+import type { PlanOptions } from "../../src/capacity/plan-options.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { nodePool, workloadOf } from "../small-scenario.ts";
 
 export interface MixedCluster {
   readonly pools: Readonly<Record<string, readonly object[]>>;

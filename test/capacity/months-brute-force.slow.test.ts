@@ -4,10 +4,10 @@
  */
 import { range, sum } from "d3-array";
 import { afterAll, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import type { MultiPoolReport } from "../../src/capacity/multi-pool-report.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { Workspace } from "../app/cli/harness.js";
+import { present } from "../../src/base/assert.ts";
+import type { MultiPoolReport } from "../../src/capacity/multi-pool-report.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { Workspace } from "../app/cli/harness.ts";
 
 const CASES = Number(process.env.SEATRIAL_CASES ?? 4);
 const MONTHS = 4;

@@ -4,9 +4,9 @@
  * `SEATRIAL_CASES=60` runs more cases, as `npm run nightly` does.
  */
 import { afterAll, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { Workspace } from "../app/cli/harness.js";
+import { present } from "../../src/base/assert.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { Workspace } from "../app/cli/harness.ts";
 
 const CASES = Number(process.env.SEATRIAL_CASES ?? 2);
 const MONTHS = 4;

@@ -1,12 +1,12 @@
 /** More nodes can place worse. Here, 2 nodes fail only the simulation, and 3 fail only the placement. */
 
 import { afterAll, expect, it, vi } from "vitest";
-import { type Proof, Verifier } from "../../src/capacity/verifier.js";
-import { PlanCluster } from "../../src/placement/pools/plan-cluster.js";
-import { Workspace } from "../app/cli/harness.js";
-import { partly } from "../hand-made.js";
-import { sentencesWith } from "../printed-text.js";
-import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
+import { type Proof, Verifier } from "../../src/capacity/verifier.ts";
+import { PlanCluster } from "../../src/placement/pools/plan-cluster.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { partly } from "../hand-made.ts";
+import { sentencesWith } from "../printed-text.ts";
+import { nodePool, workloadOf, writeScenario } from "../small-scenario.ts";
 
 const workspace = new Workspace();
 afterAll(() => {

@@ -1,14 +1,14 @@
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { findPlan } from "../../src/capacity/plan-capacity.js";
-import { machineType } from "../../src/kube/machines/catalogue.js";
-import { podLimitAfterChange } from "../../src/kube/machines/pod-limit.js";
-import { planLines } from "../../src/report/terminal/plan.js";
-import { plainText } from "../../src/report/terminal/styles.js";
-import { withMachineType } from "../../src/scenario/compile/machines.js";
-import { Workspace } from "../app/cli/harness.js";
-import { sentencesWith } from "../printed-text.js";
-import { container, listOf, node, ownerOf, planOf, pod, workload } from "./snapshots.js";
+import { findPlan } from "../../src/capacity/plan-capacity.ts";
+import { machineType } from "../../src/kube/machines/catalogue.ts";
+import { podLimitAfterChange } from "../../src/kube/machines/pod-limit.ts";
+import { planLines } from "../../src/report/terminal/plan.ts";
+import { plainText } from "../../src/report/terminal/styles.ts";
+import { withMachineType } from "../../src/scenario/compile/machines.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { sentencesWith } from "../printed-text.ts";
+import { container, listOf, node, ownerOf, planOf, pod, workload } from "./snapshots.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,12 +1,12 @@
 /** Neither the seed nor the order of the manifests decides a plan, and a count that it rejects has a reason. */
 
 import { afterAll, describe, expect, it } from "vitest";
-import type { MultiPoolReport } from "../../src/capacity/multi-pool-report.js";
-import { findPlan } from "../../src/capacity/plan-capacity.js";
-import { Workspace } from "../app/cli/harness.js";
-import { sentencesWith } from "../printed-text.js";
-import { nodePool, sizedWorkload, workloadOf, writeScenario } from "../small-scenario.js";
-import { simulateOneSeed } from "./one-seed.js";
+import type { MultiPoolReport } from "../../src/capacity/multi-pool-report.ts";
+import { findPlan } from "../../src/capacity/plan-capacity.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { sentencesWith } from "../printed-text.ts";
+import { nodePool, sizedWorkload, workloadOf, writeScenario } from "../small-scenario.ts";
+import { simulateOneSeed } from "./one-seed.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,5 +1,5 @@
 import { beforeAll, vi } from "vitest";
-import { LossSimulator } from "../../src/capacity/loss-simulator.js";
+import { LossSimulator } from "../../src/capacity/loss-simulator.ts";
 
 /**
  * Lets the plans of a test file simulate only the scenario's own seed. A plan tries up to 23 others, within a budget of

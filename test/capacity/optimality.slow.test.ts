@@ -3,14 +3,14 @@
  * Brute force schedules the pods on every combination of node counts, cheapest first, and knows no lower bound.
  */
 import { expect, it } from "vitest";
-import { Planner } from "../../src/capacity/plan.js";
-import { costOf, countsOf } from "../../src/capacity/search/space.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import type { Survival } from "../../src/outages/survivals.js";
-import { PlanCluster } from "../../src/placement/pools/plan-cluster.js";
-import { defaultProfile } from "../../src/policies/profiles.js";
-import { loadScenario } from "../../src/scenario/compile/compile.js";
-import { memory } from "../scenario/support.js";
+import { Planner } from "../../src/capacity/plan.ts";
+import { costOf, countsOf } from "../../src/capacity/search/space.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import type { Survival } from "../../src/outages/survivals.ts";
+import { PlanCluster } from "../../src/placement/pools/plan-cluster.ts";
+import { defaultProfile } from "../../src/policies/profiles.ts";
+import { loadScenario } from "../../src/scenario/compile/compile.ts";
+import { memory } from "../scenario/support.ts";
 
 /** `npm run nightly` raises this to 200. */
 const CASES = Number(process.env.SEATRIAL_CASES ?? 5);

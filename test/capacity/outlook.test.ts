@@ -1,6 +1,6 @@
 /** How a load is continued after the last month of a plan. */
 import { expect, it } from "vitest";
-import { continued } from "../../src/capacity/months/outlook.js";
+import { continued } from "../../src/capacity/months/outlook.ts";
 
 const times = (count: number, load: number): number[] => Array.from({ length: count }, () => load);
 

@@ -3,9 +3,9 @@
  * planned nodes with a search of its own. `SEATRIAL_CASES=200` runs more cases, as `npm run nightly` does.
  */
 import { afterAll, expect, it } from "vitest";
-import { RandomStreams } from "../../src/engine/random.js";
-import { Workspace } from "../app/cli/harness.js";
-import { container, node, ownerOf, planOf, pod, workload } from "./snapshots.js";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { container, node, ownerOf, planOf, pod, workload } from "./snapshots.ts";
 
 const CASES = Number(process.env.SEATRIAL_CASES ?? 3);
 const NODE_MILLI_CPU = 2000;

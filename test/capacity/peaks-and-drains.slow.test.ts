@@ -1,17 +1,17 @@
 /** A plan meets its losses at the peak of the traffic, and claims no more about a drain than it simulated. */
 
 import { afterAll, describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { HOUR, MINUTE } from "../../src/base/units/time.js";
-import { findPlan } from "../../src/capacity/plan-capacity.js";
-import type { PlanOptions } from "../../src/capacity/plan-options.js";
-import { atPeakTraffic } from "../../src/capacity/variant.js";
-import { demandAt } from "../../src/cluster/load/rules/demand.js";
-import { compileAndValidate, openScenario } from "../../src/experiments/input/open-scenario.js";
-import { planAnswer } from "../../src/report/plan/answer.js";
-import { Workspace } from "../app/cli/harness.js";
-import { autoscalerOf, nodePool, serviceOf, sizedWorkload, writeScenario } from "../small-scenario.js";
-import { simulateOneSeed } from "./one-seed.js";
+import { present } from "../../src/base/assert.ts";
+import { HOUR, MINUTE } from "../../src/base/units/time.ts";
+import { findPlan } from "../../src/capacity/plan-capacity.ts";
+import type { PlanOptions } from "../../src/capacity/plan-options.ts";
+import { atPeakTraffic } from "../../src/capacity/variant.ts";
+import { demandAt } from "../../src/cluster/load/rules/demand.ts";
+import { compileAndValidate, openScenario } from "../../src/experiments/input/open-scenario.ts";
+import { planAnswer } from "../../src/report/plan/answer.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { autoscalerOf, nodePool, serviceOf, sizedWorkload, writeScenario } from "../small-scenario.ts";
+import { simulateOneSeed } from "./one-seed.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

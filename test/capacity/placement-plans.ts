@@ -1,8 +1,8 @@
 import { parse } from "yaml";
-import { findPlan } from "../../src/capacity/plan-capacity.js";
-import type { PlanOptions } from "../../src/capacity/plan-options.js";
-import type { Workspace } from "../app/cli/harness.js";
-import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
+import { findPlan } from "../../src/capacity/plan-capacity.ts";
+import type { PlanOptions } from "../../src/capacity/plan-options.ts";
+import type { Workspace } from "../app/cli/harness.ts";
+import { nodePool, workloadOf, writeScenario } from "../small-scenario.ts";
 
 export type Pools = Parameters<typeof writeScenario>[1];
 

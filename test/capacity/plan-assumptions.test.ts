@@ -1,10 +1,10 @@
 /** Starts from a hand-made plan that assumes nothing, and expects each change to add its own assumption. */
 import { expect, it } from "vitest";
-import { assumptionPhrases } from "../../src/base/released-assumptions.js";
-import { assumptionsOf } from "../../src/capacity/plan-assumptions.js";
-import type { PlanSetup } from "../../src/capacity/setup.js";
-import type { ScenarioSpec } from "../../src/scenario/schema/scenario.js";
-import { modelWith, type Partly, partly } from "../hand-made.js";
+import { assumptionPhrases } from "../../src/base/released-assumptions.ts";
+import { assumptionsOf } from "../../src/capacity/plan-assumptions.ts";
+import type { PlanSetup } from "../../src/capacity/setup.ts";
+import type { ScenarioSpec } from "../../src/scenario/schema/scenario.ts";
+import { modelWith, type Partly, partly } from "../hand-made.ts";
 
 type Changes = Partly<PlanSetup & { options: PlanSetup["opened"]["options"]; spec: ScenarioSpec }>;
 

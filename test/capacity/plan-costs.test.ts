@@ -1,10 +1,10 @@
 /** What a plan says it costs and saves. Each node has 4 CPUs, and each pod requests one. */
 import { afterAll, describe, expect, it } from "vitest";
-import { findPlan } from "../../src/capacity/plan-capacity.js";
-import type { PlanOptions } from "../../src/capacity/plan-options.js";
-import { planAnswer } from "../../src/report/plan/answer.js";
-import { Workspace } from "../app/cli/harness.js";
-import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
+import { findPlan } from "../../src/capacity/plan-capacity.ts";
+import type { PlanOptions } from "../../src/capacity/plan-options.ts";
+import { planAnswer } from "../../src/report/plan/answer.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { nodePool, workloadOf, writeScenario } from "../small-scenario.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,19 +1,19 @@
 import { describe, expect, it } from "vitest";
-import { canChallenge, lacksFixedTimes } from "../../src/assessment/challenge/scope.js";
+import { canChallenge, lacksFixedTimes } from "../../src/assessment/challenge/scope.ts";
 import {
   type Excused,
   plannedRequirements,
   requiredSurvivals,
-} from "../../src/capacity/plan-requirements.js";
-import { poolPlacement } from "../../src/capacity/pool-placement.js";
-import type { Model } from "../../src/cluster/model/model.js";
-import type { Version } from "../../src/experiments/input/derived-scenario.js";
-import type { Survival } from "../../src/outages/survivals.js";
-import type { Objective } from "../../src/scenario/objectives.js";
-import type { ScenarioSpec } from "../../src/scenario/schema/scenario.js";
-import { type Partly, partly, SERVICE } from "../hand-made.js";
-import { app, company } from "../outages/company.js";
-import { demandWith } from "./demands.js";
+} from "../../src/capacity/plan-requirements.ts";
+import { poolPlacement } from "../../src/capacity/pool-placement.ts";
+import type { Model } from "../../src/cluster/model/model.ts";
+import type { Version } from "../../src/experiments/input/derived-scenario.ts";
+import type { Survival } from "../../src/outages/survivals.ts";
+import type { Objective } from "../../src/scenario/objectives.ts";
+import type { ScenarioSpec } from "../../src/scenario/schema/scenario.ts";
+import { type Partly, partly, SERVICE } from "../hand-made.ts";
+import { app, company } from "../outages/company.ts";
+import { demandWith } from "./demands.ts";
 
 const OBJECTS = [...app("web", 1), ...app("batch", 1)];
 const LOSS = { name: "outage", kind: "power", scope: { centre: "a" }, at: "2m" };

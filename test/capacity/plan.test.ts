@@ -3,20 +3,20 @@
  */
 
 import { describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { projectionOf } from "../../src/capacity/months/projection.js";
-import { Timeline } from "../../src/capacity/months/timeline.js";
-import { Planner } from "../../src/capacity/plan.js";
-import { priceOfReplica } from "../../src/capacity/replicas.js";
-import { scaleWorkloads } from "../../src/capacity/scaling.js";
-import { cheapest } from "../../src/capacity/search/search.js";
-import type { Model } from "../../src/cluster/model/model.js";
-import type { Survival } from "../../src/outages/survivals.js";
-import { PlanCluster } from "../../src/placement/pools/plan-cluster.js";
-import { defaultProfile } from "../../src/policies/profiles.js";
-import { constraintsOf } from "../../src/report/phrases/constraints.js";
-import { loadScenario } from "../../src/scenario/compile/compile.js";
-import { memory } from "../scenario/support.js";
+import { present } from "../../src/base/assert.ts";
+import { projectionOf } from "../../src/capacity/months/projection.ts";
+import { Timeline } from "../../src/capacity/months/timeline.ts";
+import { Planner } from "../../src/capacity/plan.ts";
+import { priceOfReplica } from "../../src/capacity/replicas.ts";
+import { scaleWorkloads } from "../../src/capacity/scaling.ts";
+import { cheapest } from "../../src/capacity/search/search.ts";
+import type { Model } from "../../src/cluster/model/model.ts";
+import type { Survival } from "../../src/outages/survivals.ts";
+import { PlanCluster } from "../../src/placement/pools/plan-cluster.ts";
+import { defaultProfile } from "../../src/policies/profiles.ts";
+import { constraintsOf } from "../../src/report/phrases/constraints.ts";
+import { loadScenario } from "../../src/scenario/compile/compile.ts";
+import { memory } from "../scenario/support.ts";
 
 interface Work {
   readonly replicas: number;

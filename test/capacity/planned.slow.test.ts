@@ -3,15 +3,15 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import type { MultiPoolReport } from "../../src/capacity/multi-pool-report.js";
-import { fileSource } from "../../src/kube/read/files.js";
-import { formatProblem } from "../../src/kube/read/problems.js";
-import { isWorkload, podSpecOf, workloadSize } from "../../src/kube/rules/workload-kinds.js";
-import { loadScenario } from "../../src/scenario/compile/compile.js";
-import { deployment, PLACEMENT, ROOT, Workspace } from "../app/cli/harness.js";
-import { sentencesWith } from "../printed-text.js";
-import { simulateOneSeed } from "./one-seed.js";
+import { present } from "../../src/base/assert.ts";
+import type { MultiPoolReport } from "../../src/capacity/multi-pool-report.ts";
+import { fileSource } from "../../src/kube/read/files.ts";
+import { formatProblem } from "../../src/kube/read/problems.ts";
+import { isWorkload, podSpecOf, workloadSize } from "../../src/kube/rules/workload-kinds.ts";
+import { loadScenario } from "../../src/scenario/compile/compile.ts";
+import { deployment, PLACEMENT, ROOT, Workspace } from "../app/cli/harness.ts";
+import { sentencesWith } from "../printed-text.ts";
+import { simulateOneSeed } from "./one-seed.ts";
 
 /** 48 pods of 1 CPU on 12 nodes of 8 CPUs in three zones. It ends with a list of inline objects. */
 const BUDGET = readFileSync(join(ROOT, "docs/examples/budget.yaml"), "utf8");

@@ -1,15 +1,15 @@
 /** Tests what a plan concludes from its challenges. Their results come from the folder's cache, so nothing is simulated. */
 import { afterAll, expect, it, vi } from "vitest";
-import type { SubjectMiss } from "../../src/assessment/challenge/risks.js";
-import { present } from "../../src/base/assert.js";
-import type { PlanOptions } from "../../src/capacity/plan-options.js";
-import { challengePools, refuterOf } from "../../src/capacity/pool-risks.js";
-import { type ChallengeContext, type PlanRisks, REFUTED_TEXT } from "../../src/capacity/risks.js";
-import { setUpPlan } from "../../src/capacity/setup.js";
-import { openScenario } from "../../src/experiments/input/open-scenario.js";
-import { Workspace } from "../app/cli/harness.js";
-import { DB, type Partly, partly, WEB } from "../hand-made.js";
-import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
+import type { SubjectMiss } from "../../src/assessment/challenge/risks.ts";
+import { present } from "../../src/base/assert.ts";
+import type { PlanOptions } from "../../src/capacity/plan-options.ts";
+import { challengePools, refuterOf } from "../../src/capacity/pool-risks.ts";
+import { type ChallengeContext, type PlanRisks, REFUTED_TEXT } from "../../src/capacity/risks.ts";
+import { setUpPlan } from "../../src/capacity/setup.ts";
+import { openScenario } from "../../src/experiments/input/open-scenario.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { DB, type Partly, partly, WEB } from "../hand-made.ts";
+import { nodePool, workloadOf, writeScenario } from "../small-scenario.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

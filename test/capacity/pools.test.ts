@@ -1,7 +1,7 @@
 /** Tests which pools a plan sizes, with which limits, prices and machine types. */
 import { describe, expect, it } from "vitest";
-import { currencyOf, withCandidates } from "../../src/capacity/machine-choice.js";
-import type { PlanOptions } from "../../src/capacity/plan-options.js";
+import { currencyOf, withCandidates } from "../../src/capacity/machine-choice.ts";
+import type { PlanOptions } from "../../src/capacity/plan-options.ts";
 import {
   currentCounts,
   keepsZones,
@@ -9,13 +9,13 @@ import {
   poolsOf,
   searchPools,
   workersIn,
-} from "../../src/capacity/pools.js";
-import { withCounts } from "../../src/capacity/variant.js";
-import type { OpenedScenario } from "../../src/experiments/input/open-scenario.js";
-import type { PriceList } from "../../src/kube/machines/prices.js";
-import type { Scenario } from "../../src/scenario/schema/scenario.js";
-import type { NodePoolInput } from "../../src/scenario/schema/topology.js";
-import { type Partly, partly } from "../hand-made.js";
+} from "../../src/capacity/pools.ts";
+import { withCounts } from "../../src/capacity/variant.ts";
+import type { OpenedScenario } from "../../src/experiments/input/open-scenario.ts";
+import type { PriceList } from "../../src/kube/machines/prices.ts";
+import type { Scenario } from "../../src/scenario/schema/scenario.ts";
+import type { NodePoolInput } from "../../src/scenario/schema/topology.ts";
+import { type Partly, partly } from "../hand-made.ts";
 
 type Spec = Partly<Scenario["spec"]>;
 

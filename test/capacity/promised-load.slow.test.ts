@@ -1,14 +1,14 @@
 /** A plan simulates the traffic, the autoscalers and the drains that it promises. */
 
 import { afterAll, describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { findPlan } from "../../src/capacity/plan-capacity.js";
-import type { PlanOptions } from "../../src/capacity/plan-options.js";
-import { modelForRun } from "../../src/cluster/under-policy.js";
-import { compileAndValidate, openScenario } from "../../src/experiments/input/open-scenario.js";
-import { podSpecOf } from "../../src/kube/rules/workload-kinds.js";
-import { planAnswer } from "../../src/report/plan/answer.js";
-import { Workspace } from "../app/cli/harness.js";
+import { present } from "../../src/base/assert.ts";
+import { findPlan } from "../../src/capacity/plan-capacity.ts";
+import type { PlanOptions } from "../../src/capacity/plan-options.ts";
+import { modelForRun } from "../../src/cluster/under-policy.ts";
+import { compileAndValidate, openScenario } from "../../src/experiments/input/open-scenario.ts";
+import { podSpecOf } from "../../src/kube/rules/workload-kinds.ts";
+import { planAnswer } from "../../src/report/plan/answer.ts";
+import { Workspace } from "../app/cli/harness.ts";
 import {
   autoscalerOf,
   nodePool,
@@ -16,8 +16,8 @@ import {
   sizedWorkload,
   workloadOf,
   writeScenario,
-} from "../small-scenario.js";
-import { simulateOneSeed } from "./one-seed.js";
+} from "../small-scenario.ts";
+import { simulateOneSeed } from "./one-seed.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,19 +1,19 @@
 /** Tests the verification of node counts with a fake simulator. Each node has 4 CPUs, and 8 pods request one each. */
 
 import { describe, expect, it } from "vitest";
-import type { ExcusableHarm } from "../../src/assessment/plan/loss.js";
-import type { LossCase, TrialLoss } from "../../src/assessment/plan/trials.js";
-import type { LossFindings } from "../../src/capacity/findings.js";
-import type { SimulatorSetup } from "../../src/capacity/loss-simulator.js";
-import { Planner, type PlanTask } from "../../src/capacity/plan.js";
-import { prove } from "../../src/capacity/proof.js";
-import { type Proof, Verifier } from "../../src/capacity/verifier.js";
-import type { Counts } from "../../src/placement/pools/counts.js";
-import { PlanCluster } from "../../src/placement/pools/plan-cluster.js";
-import { defaultProfile } from "../../src/policies/profiles.js";
-import { DB, type Partly, partly, SERVICE, TOPOLOGY, WEB } from "../hand-made.js";
-import { objectsOf } from "../kube/helpers.js";
-import { workloadOf } from "../small-scenario.js";
+import type { ExcusableHarm } from "../../src/assessment/plan/loss.ts";
+import type { LossCase, TrialLoss } from "../../src/assessment/plan/trials.ts";
+import type { LossFindings } from "../../src/capacity/findings.ts";
+import type { SimulatorSetup } from "../../src/capacity/loss-simulator.ts";
+import { Planner, type PlanTask } from "../../src/capacity/plan.ts";
+import { prove } from "../../src/capacity/proof.ts";
+import { type Proof, Verifier } from "../../src/capacity/verifier.ts";
+import type { Counts } from "../../src/placement/pools/counts.ts";
+import { PlanCluster } from "../../src/placement/pools/plan-cluster.ts";
+import { defaultProfile } from "../../src/policies/profiles.ts";
+import { DB, type Partly, partly, SERVICE, TOPOLOGY, WEB } from "../hand-made.ts";
+import { objectsOf } from "../kube/helpers.ts";
+import { workloadOf } from "../small-scenario.ts";
 
 const NAMES = ["a/web", "b/web", "c/web"];
 const countsOf = (text: string): Counts =>

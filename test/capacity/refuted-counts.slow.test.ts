@@ -1,19 +1,19 @@
 /** A plan goes on to more nodes if a new cluster refutes its counts. The challenge is replaced by a rule on their number. */
 
 import { afterAll, describe, expect, it, vi } from "vitest";
-import { challengePlacements } from "../../src/assessment/challenge/placements.js";
-import type { Risk } from "../../src/assessment/challenge/risks.js";
-import { decidingMisses } from "../../src/assessment/challenge/risks.js";
-import { distinctMisses } from "../../src/assessment/challenge/witnessed-risks.js";
-import { findPlan } from "../../src/capacity/plan-capacity.js";
-import type { PlanOptions } from "../../src/capacity/plan-options.js";
-import type { PlacementHistory } from "../../src/outages/placement-kinds.js";
-import type { SampledPlacement } from "../../src/placement/sampling/samples.js";
-import { Workspace } from "../app/cli/harness.js";
-import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
-import { simulateOneSeed } from "./one-seed.js";
+import { challengePlacements } from "../../src/assessment/challenge/placements.ts";
+import type { Risk } from "../../src/assessment/challenge/risks.ts";
+import { decidingMisses } from "../../src/assessment/challenge/risks.ts";
+import { distinctMisses } from "../../src/assessment/challenge/witnessed-risks.ts";
+import { findPlan } from "../../src/capacity/plan-capacity.ts";
+import type { PlanOptions } from "../../src/capacity/plan-options.ts";
+import type { PlacementHistory } from "../../src/outages/placement-kinds.ts";
+import type { SampledPlacement } from "../../src/placement/sampling/samples.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { nodePool, workloadOf, writeScenario } from "../small-scenario.ts";
+import { simulateOneSeed } from "./one-seed.ts";
 
-vi.mock("../../src/assessment/challenge/placements.js", { spy: true });
+vi.mock("../../src/assessment/challenge/placements.ts", { spy: true });
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import type { ApplicationModel, Role } from "../../src/cluster/applications/rules/model.js";
-import type { NamedLoss } from "../../src/outages/survivals.js";
-import { domainsNeeded, exposuresOf, gatheringOf, outagesOf } from "../../src/placement/pools/gathering.js";
-import { type ReplicaRule, replicaRules } from "../../src/placement/pools/replica-rules.js";
+import type { ApplicationModel, Role } from "../../src/cluster/applications/rules/model.ts";
+import type { NamedLoss } from "../../src/outages/survivals.ts";
+import { domainsNeeded, exposuresOf, gatheringOf, outagesOf } from "../../src/placement/pools/gathering.ts";
+import { type ReplicaRule, replicaRules } from "../../src/placement/pools/replica-rules.ts";
 
 const DB = "statefulset/shop/db";
 const ZONES: NamedLoss[] = ["a", "b", "c"].map((of) => ({

@@ -1,14 +1,14 @@
 /** Tests the linear requirements of a plan. Each pool has nodes with 10 CPUs, of which DaemonSets leave 8. */
 
 import { describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { type BoundInput, repairsOf, requirementsOf } from "../../src/capacity/requirements.js";
-import type { SupplyRequirement } from "../../src/capacity/search/space.js";
-import type { DemandClass, Supplier } from "../../src/placement/pools/demand.js";
-import type { RuleExposure } from "../../src/placement/pools/gathering.js";
-import type { FitResult } from "../../src/placement/pools/plan-cluster.js";
-import { LABEL_REGION, LABEL_ZONE } from "../../src/topology/topology.js";
-import { partly, WEB } from "../hand-made.js";
+import { present } from "../../src/base/assert.ts";
+import { type BoundInput, repairsOf, requirementsOf } from "../../src/capacity/requirements.ts";
+import type { SupplyRequirement } from "../../src/capacity/search/space.ts";
+import type { DemandClass, Supplier } from "../../src/placement/pools/demand.ts";
+import type { RuleExposure } from "../../src/placement/pools/gathering.ts";
+import type { FitResult } from "../../src/placement/pools/plan-cluster.ts";
+import { LABEL_REGION, LABEL_ZONE } from "../../src/topology/topology.ts";
+import { partly, WEB } from "../hand-made.ts";
 
 function supplier(name: string): Supplier {
   const labels = { [LABEL_ZONE]: name.slice(0, 1), [LABEL_REGION]: "metro" };

@@ -1,19 +1,19 @@
 /** A plan challenges the placements on the nodes that it recommends. */
 
 import { afterAll, describe, expect, it } from "vitest";
-import { findPlan } from "../../src/capacity/plan-capacity.js";
-import { withPlanFolder } from "../../src/capacity/plan-folder.js";
-import type { PlanOptions } from "../../src/capacity/plan-options.js";
-import { plannedPool } from "../../src/capacity/planned.js";
-import { challengePools } from "../../src/capacity/pool-risks.js";
-import { challengePlanned } from "../../src/capacity/risks.js";
-import { setUpPlan } from "../../src/capacity/setup.js";
-import { openScenario } from "../../src/experiments/input/open-scenario.js";
-import { Workspace } from "../app/cli/harness.js";
-import { limitSamples } from "../assessment/challenge/few-samples.js";
-import { sentencesWith } from "../printed-text.js";
-import { nodePool, serviceOf, workloadOf, writeScenario } from "../small-scenario.js";
-import { simulateOneSeed } from "./one-seed.js";
+import { findPlan } from "../../src/capacity/plan-capacity.ts";
+import { withPlanFolder } from "../../src/capacity/plan-folder.ts";
+import type { PlanOptions } from "../../src/capacity/plan-options.ts";
+import { plannedPool } from "../../src/capacity/planned.ts";
+import { challengePools } from "../../src/capacity/pool-risks.ts";
+import { challengePlanned } from "../../src/capacity/risks.ts";
+import { setUpPlan } from "../../src/capacity/setup.ts";
+import { openScenario } from "../../src/experiments/input/open-scenario.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { limitSamples } from "../assessment/challenge/few-samples.ts";
+import { sentencesWith } from "../printed-text.ts";
+import { nodePool, serviceOf, workloadOf, writeScenario } from "../small-scenario.ts";
+import { simulateOneSeed } from "./one-seed.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

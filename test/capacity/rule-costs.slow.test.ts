@@ -1,18 +1,18 @@
 /** What placement rules cost. Each node has 4 CPUs, and each pod requests one, unless stated. */
 import { afterAll, describe, expect, it } from "vitest";
-import { blockersOf } from "../../src/capacity/blockers.js";
-import { Planner } from "../../src/capacity/plan.js";
-import { findPlan } from "../../src/capacity/plan-capacity.js";
-import type { PlanOptions } from "../../src/capacity/plan-options.js";
-import { RemovableRules } from "../../src/capacity/removable-rules.js";
-import { plannerWithout, type RuleCost } from "../../src/capacity/rule-costs.js";
-import { setUpPlan } from "../../src/capacity/setup.js";
-import { openScenario } from "../../src/experiments/input/open-scenario.js";
-import { ordersCsv } from "../../src/report/data/plan-orders.js";
-import { planAnswer } from "../../src/report/plan/answer.js";
-import { Workspace } from "../app/cli/harness.js";
-import { nodePool, sizedWorkload, workloadOf, writeScenario } from "../small-scenario.js";
-import type { Pools } from "./placement-plans.js";
+import { blockersOf } from "../../src/capacity/blockers.ts";
+import { Planner } from "../../src/capacity/plan.ts";
+import { findPlan } from "../../src/capacity/plan-capacity.ts";
+import type { PlanOptions } from "../../src/capacity/plan-options.ts";
+import { RemovableRules } from "../../src/capacity/removable-rules.ts";
+import { plannerWithout, type RuleCost } from "../../src/capacity/rule-costs.ts";
+import { setUpPlan } from "../../src/capacity/setup.ts";
+import { openScenario } from "../../src/experiments/input/open-scenario.ts";
+import { ordersCsv } from "../../src/report/data/plan-orders.ts";
+import { planAnswer } from "../../src/report/plan/answer.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { nodePool, sizedWorkload, workloadOf, writeScenario } from "../small-scenario.ts";
+import type { Pools } from "./placement-plans.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

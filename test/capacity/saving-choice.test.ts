@@ -1,10 +1,10 @@
 /** Chooses among hand-made candidates for a second answer. Each has one pool, whose nodes cost 1. */
 import { expect, it } from "vitest";
-import { cheapestConfirmed } from "../../src/capacity/savings/candidates.js";
-import type { SavingOutcome } from "../../src/capacity/savings/confirmation.js";
-import { withoutUnneededKinds } from "../../src/capacity/savings/harmless-changes.js";
-import type { Saving } from "../../src/capacity/savings/saving-trials.js";
-import { partly } from "../hand-made.js";
+import { cheapestConfirmed } from "../../src/capacity/savings/candidates.ts";
+import type { SavingOutcome } from "../../src/capacity/savings/confirmation.ts";
+import { withoutUnneededKinds } from "../../src/capacity/savings/harmless-changes.ts";
+import type { Saving } from "../../src/capacity/savings/saving-trials.ts";
+import { partly } from "../hand-made.ts";
 
 const POOL = "a/app";
 const DRAIN = { kind: "drain" } as const;

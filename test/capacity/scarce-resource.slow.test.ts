@@ -1,12 +1,12 @@
 /** The demand and capacity of a plan by month. Each node has 4 CPUs, and each pod requests one, unless stated. */
 import { afterAll, describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { findPlan } from "../../src/capacity/plan-capacity.js";
-import type { PlanOptions } from "../../src/capacity/plan-options.js";
-import { planReport } from "../../src/report/data/plan.js";
-import { monthsCsv } from "../../src/report/data/plan-months.js";
-import { Workspace } from "../app/cli/harness.js";
-import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
+import { present } from "../../src/base/assert.ts";
+import { findPlan } from "../../src/capacity/plan-capacity.ts";
+import type { PlanOptions } from "../../src/capacity/plan-options.ts";
+import { planReport } from "../../src/report/data/plan.ts";
+import { monthsCsv } from "../../src/report/data/plan-months.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { nodePool, workloadOf, writeScenario } from "../small-scenario.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

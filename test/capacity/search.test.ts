@@ -1,9 +1,9 @@
 /** Tests the search for node counts on hand-made spaces. A requirement is what each pool's node supplies, and the need. */
 import { range, sum } from "d3-array";
 import { describe, expect, it } from "vitest";
-import { allCheaper, bySpareCapacity, movesOf, trades } from "../../src/capacity/search/candidates.js";
-import { cheapest, type SearchTask } from "../../src/capacity/search/search.js";
-import { solve } from "../../src/capacity/search/solver.js";
+import { allCheaper, bySpareCapacity, movesOf, trades } from "../../src/capacity/search/candidates.ts";
+import { cheapest, type SearchTask } from "../../src/capacity/search/search.ts";
+import { solve } from "../../src/capacity/search/solver.ts";
 import {
   admits,
   balanced,
@@ -14,7 +14,7 @@ import {
   type Space,
   type SupplyRequirement,
   supplyOf,
-} from "../../src/capacity/search/space.js";
+} from "../../src/capacity/search/space.ts";
 
 const pool = (name: string, price = 1, max = 10, min = 0): SearchPool => ({ name, price, min, max });
 const needs = (

@@ -1,6 +1,6 @@
 import { stringify } from "yaml";
-import type { Workspace } from "../app/cli/harness.js";
-import { nodePool, sizedWorkload, writeScenario } from "../small-scenario.js";
+import type { Workspace } from "../app/cli/harness.ts";
+import { nodePool, sizedWorkload, writeScenario } from "../small-scenario.ts";
 
 /** The pods fit on 4 nodes, but the small ones can leave no node for the large one unless there are 7. */
 export function writePlanWithSecondAnswer(workspace: Workspace, spec: object = {}): string {

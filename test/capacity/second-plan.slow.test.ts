@@ -3,12 +3,12 @@
 import { execFileSync } from "node:child_process";
 import { afterAll, describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import type { MultiPoolReport } from "../../src/capacity/multi-pool-report.js";
-import { Workspace } from "../app/cli/harness.js";
-import { sentencesWith } from "../printed-text.js";
-import { isOnPath } from "../real-api-server.js";
-import { nodePool, sizedWorkload, workloadOf, writeScenario } from "../small-scenario.js";
-import { simulateOneSeed } from "./one-seed.js";
+import type { MultiPoolReport } from "../../src/capacity/multi-pool-report.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { sentencesWith } from "../printed-text.ts";
+import { isOnPath } from "../real-api-server.ts";
+import { nodePool, sizedWorkload, workloadOf, writeScenario } from "../small-scenario.ts";
+import { simulateOneSeed } from "./one-seed.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

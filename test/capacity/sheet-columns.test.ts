@@ -1,11 +1,11 @@
 /** The columns of a price list and of a forecast that have names of the user's choice. */
 
 import { afterAll, describe, expect, it } from "vitest";
-import { generalColumn } from "../../src/capacity/months/forecast-columns.js";
-import { findPlan } from "../../src/capacity/plan-capacity.js";
-import { Workspace } from "../app/cli/harness.js";
-import { workloadOf, writeScenario } from "../small-scenario.js";
-import { refusalOf } from "./refusal.js";
+import { generalColumn } from "../../src/capacity/months/forecast-columns.ts";
+import { findPlan } from "../../src/capacity/plan-capacity.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { workloadOf, writeScenario } from "../small-scenario.ts";
+import { refusalOf } from "./refusal.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

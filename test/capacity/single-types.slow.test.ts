@@ -5,11 +5,11 @@
 import { join } from "node:path";
 import { sum } from "d3-array";
 import { afterAll, expect, it, onTestFinished, vi } from "vitest";
-import { Verifier } from "../../src/capacity/verifier.js";
-import { Workspace } from "../app/cli/harness.js";
-import { simulateOneSeed } from "./one-seed.js";
-import { placementPlansIn } from "./placement-plans.js";
-import { HIGH_PRIORITY, tenantWorkload } from "./tenants.js";
+import { Verifier } from "../../src/capacity/verifier.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { simulateOneSeed } from "./one-seed.ts";
+import { placementPlansIn } from "./placement-plans.ts";
+import { HIGH_PRIORITY, tenantWorkload } from "./tenants.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -2,15 +2,15 @@
 import { join } from "node:path";
 import { sum } from "d3-array";
 import { afterAll, describe, expect, it } from "vitest";
-import type { Planner } from "../../src/capacity/plan.js";
-import { cheapest } from "../../src/capacity/search/search.js";
-import { singleTypePlans } from "../../src/capacity/single-types.js";
-import { searchTypeRatios } from "../../src/capacity/type-ratios.js";
-import type { Counts } from "../../src/placement/pools/counts.js";
-import { Workspace } from "../app/cli/harness.js";
-import { partly } from "../hand-made.js";
-import { workloadOf } from "../small-scenario.js";
-import { placementPlansIn } from "./placement-plans.js";
+import type { Planner } from "../../src/capacity/plan.ts";
+import { cheapest } from "../../src/capacity/search/search.ts";
+import { singleTypePlans } from "../../src/capacity/single-types.ts";
+import { searchTypeRatios } from "../../src/capacity/type-ratios.ts";
+import type { Counts } from "../../src/placement/pools/counts.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { partly } from "../hand-made.ts";
+import { workloadOf } from "../small-scenario.ts";
+import { placementPlansIn } from "./placement-plans.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -2,13 +2,13 @@
 
 import { readdirSync } from "node:fs";
 import { afterAll, describe, expect, it } from "vitest";
-import { findPlan } from "../../src/capacity/plan-capacity.js";
-import type { PlanOptions } from "../../src/capacity/plan-options.js";
-import { Workspace } from "../app/cli/harness.js";
-import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
-import { AUTOSCALER, EIGHT_PODS, type Pools, placementPlansIn, THREE_NODES } from "./placement-plans.js";
-import { refusalOf } from "./refusal.js";
-import { listOf, node } from "./snapshots.js";
+import { findPlan } from "../../src/capacity/plan-capacity.ts";
+import type { PlanOptions } from "../../src/capacity/plan-options.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { nodePool, workloadOf, writeScenario } from "../small-scenario.ts";
+import { AUTOSCALER, EIGHT_PODS, type Pools, placementPlansIn, THREE_NODES } from "./placement-plans.ts";
+import { refusalOf } from "./refusal.ts";
+import { listOf, node } from "./snapshots.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

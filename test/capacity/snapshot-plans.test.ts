@@ -1,9 +1,9 @@
 /** A plan of a running cluster counts the pods and the limits that only its snapshot shows. */
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { Workspace } from "../app/cli/harness.js";
-import { sentencesWith } from "../printed-text.js";
-import { container, node, ownerOf, planOf, pod, workload } from "./snapshots.js";
+import { Workspace } from "../app/cli/harness.ts";
+import { sentencesWith } from "../printed-text.ts";
+import { container, node, ownerOf, planOf, pod, workload } from "./snapshots.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

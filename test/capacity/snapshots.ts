@@ -1,11 +1,11 @@
 /** Builds small snapshots whose pods differ from their templates, and plans them. */
 import { join } from "node:path";
-import type { MultiPoolReport } from "../../src/capacity/multi-pool-report.js";
-import { findPlan } from "../../src/capacity/plan-capacity.js";
-import type { PlanOptions } from "../../src/capacity/plan-options.js";
-import { planLines } from "../../src/report/terminal/plan.js";
-import { plainText } from "../../src/report/terminal/styles.js";
-import type { Workspace } from "../app/cli/harness.js";
+import type { MultiPoolReport } from "../../src/capacity/multi-pool-report.ts";
+import { findPlan } from "../../src/capacity/plan-capacity.ts";
+import type { PlanOptions } from "../../src/capacity/plan-options.ts";
+import { planLines } from "../../src/report/terminal/plan.ts";
+import { plainText } from "../../src/report/terminal/styles.ts";
+import type { Workspace } from "../app/cli/harness.ts";
 
 export function node(name: string, zone = "a", allocatable: object = {}, labels: object = {}) {
   return {

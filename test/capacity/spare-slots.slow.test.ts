@@ -1,10 +1,10 @@
 /** On many nodes, a plan must also hold in the orders of pods that no fixed rule produces. */
 import { afterAll, expect, it } from "vitest";
-import type { PlanOptions } from "../../src/capacity/plan-options.js";
-import { setUpPlan } from "../../src/capacity/setup.js";
-import { openScenario } from "../../src/experiments/input/open-scenario.js";
-import { Workspace } from "../app/cli/harness.js";
-import { nodePool, sizedWorkload, workloadOf, writeScenario } from "../small-scenario.js";
+import type { PlanOptions } from "../../src/capacity/plan-options.ts";
+import { setUpPlan } from "../../src/capacity/setup.ts";
+import { openScenario } from "../../src/experiments/input/open-scenario.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { nodePool, sizedWorkload, workloadOf, writeScenario } from "../small-scenario.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
-import { decidingMisses } from "../../src/assessment/challenge/risks.js";
-import { type PlanEnd, planFails } from "../../src/assessment/exit-code.js";
-import type { JudgedResult, ReasonKind } from "../../src/assessment/judgement/reasons.js";
-import type { DesignPlan } from "../../src/capacity/designs/plan-designs.js";
-import type { MultiPoolPlan } from "../../src/capacity/multi-pool-report.js";
-import type { CapacityPlan } from "../../src/capacity/plan-capacity.js";
-import { judgeDesign, judgePlan } from "../../src/capacity/plan-evidence.js";
-import { type Partly, partly } from "../hand-made.js";
+import { decidingMisses } from "../../src/assessment/challenge/risks.ts";
+import { type PlanEnd, planFails } from "../../src/assessment/exit-code.ts";
+import type { JudgedResult, ReasonKind } from "../../src/assessment/judgement/reasons.ts";
+import type { DesignPlan } from "../../src/capacity/designs/plan-designs.ts";
+import type { MultiPoolPlan } from "../../src/capacity/multi-pool-report.ts";
+import type { CapacityPlan } from "../../src/capacity/plan-capacity.ts";
+import { judgeDesign, judgePlan } from "../../src/capacity/plan-evidence.ts";
+import { type Partly, partly } from "../hand-made.ts";
 
 const SAFE = { inNewCluster: "met", risks: [], untried: [] } as const;
 const AT_RISK = { ...SAFE, risks: [{}] };

@@ -3,16 +3,16 @@
 import { appendFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { planCapacity } from "../../src/app/experiments/plan.js";
-import { planDesign } from "../../src/app/experiments/plan-design.js";
-import { type PlanHooks, type PlanOptions, PlanStopped } from "../../src/capacity/plan-options.js";
-import { PHASE_TEXTS, type PlanPhase } from "../../src/capacity/plan-phases.js";
-import { Workspace } from "../app/cli/harness.js";
-import { writeSmallInputs } from "../app/cli/small-inputs.js";
-import { limitSamples } from "../assessment/challenge/few-samples.js";
-import { CITY, rpo, scenarioOfCompany } from "./designs/support.js";
-import { simulateOneSeed } from "./one-seed.js";
-import { writePlanWithSecondAnswer } from "./second-answer-input.js";
+import { planCapacity } from "../../src/app/experiments/plan.ts";
+import { planDesign } from "../../src/app/experiments/plan-design.ts";
+import { type PlanHooks, type PlanOptions, PlanStopped } from "../../src/capacity/plan-options.ts";
+import { PHASE_TEXTS, type PlanPhase } from "../../src/capacity/plan-phases.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { writeSmallInputs } from "../app/cli/small-inputs.ts";
+import { limitSamples } from "../assessment/challenge/few-samples.ts";
+import { CITY, rpo, scenarioOfCompany } from "./designs/support.ts";
+import { simulateOneSeed } from "./one-seed.ts";
+import { writePlanWithSecondAnswer } from "./second-answer-input.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

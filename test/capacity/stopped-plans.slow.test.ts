@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import { afterAll, beforeEach, expect, it } from "vitest";
-import { planCapacity } from "../../src/app/experiments/plan.js";
-import type { PlanOptions } from "../../src/capacity/plan-options.js";
-import { Workspace } from "../app/cli/harness.js";
-import { writeSmallInputs } from "../app/cli/small-inputs.js";
-import { simulateOneSeed } from "./one-seed.js";
-import { writePlanWithSecondAnswer } from "./second-answer-input.js";
+import { planCapacity } from "../../src/app/experiments/plan.ts";
+import type { PlanOptions } from "../../src/capacity/plan-options.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { writeSmallInputs } from "../app/cli/small-inputs.ts";
+import { simulateOneSeed } from "./one-seed.ts";
+import { writePlanWithSecondAnswer } from "./second-answer-input.ts";
 
 const workspace = new Workspace();
 beforeEach(() => writeSmallInputs(workspace));

@@ -1,8 +1,8 @@
 /** Generates small companies whose tenants may not share nodes, and finds the fewest nodes on which any scheduler could run them. */
-import { assert, present } from "../../src/base/assert.js";
-import { solveProgram } from "../../src/capacity/search/solver.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { nodePool, workloadOf } from "../small-scenario.js";
+import { assert, present } from "../../src/base/assert.ts";
+import { solveProgram } from "../../src/capacity/search/solver.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { nodePool, workloadOf } from "../small-scenario.ts";
 
 interface Requests {
   readonly cores: number;

@@ -1,13 +1,13 @@
 /** The cost of a plan by namespace. Each node has 4 CPUs and 16 GiB, and a price of 1 is 730 a month. */
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { planCapacity } from "../../src/app/experiments/plan.js";
-import type { PlanOptions } from "../../src/capacity/plan-options.js";
-import { planReport } from "../../src/report/data/plan.js";
-import { planAnswer } from "../../src/report/plan/answer.js";
-import { Workspace } from "../app/cli/harness.js";
-import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
-import type { Pools } from "./placement-plans.js";
+import { planCapacity } from "../../src/app/experiments/plan.ts";
+import type { PlanOptions } from "../../src/capacity/plan-options.ts";
+import { planReport } from "../../src/report/data/plan.ts";
+import { planAnswer } from "../../src/report/plan/answer.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { nodePool, workloadOf, writeScenario } from "../small-scenario.ts";
+import type { Pools } from "./placement-plans.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -3,11 +3,11 @@
  * and prints their figures, and SEATRIAL_SEED sets the first of them.
  */
 import { afterAll, expect, it } from "vitest";
-import { sumOf } from "../../src/base/units/lists.js";
-import { findPlan } from "../../src/capacity/plan-capacity.js";
-import { Workspace } from "../app/cli/harness.js";
-import { writeScenario } from "../small-scenario.js";
-import { optimalNodeCount, scenarioOfTenants, tenantCompany } from "./tenant-companies.js";
+import { sumOf } from "../../src/base/units/lists.ts";
+import { findPlan } from "../../src/capacity/plan-capacity.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { writeScenario } from "../small-scenario.ts";
+import { optimalNodeCount, scenarioOfTenants, tenantCompany } from "./tenant-companies.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

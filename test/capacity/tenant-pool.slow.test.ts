@@ -4,12 +4,12 @@ import { execFileSync } from "node:child_process";
 import { join, relative } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
-import type { MultiPoolReport } from "../../src/capacity/multi-pool-report.js";
-import { Workspace } from "../app/cli/harness.js";
-import { askScheduler, hasScheduler } from "../real-scheduler.js";
-import { nodePool, serviceOf, sizedWorkload, workloadOf, writeScenario } from "../small-scenario.js";
-import { simulateOneSeed } from "./one-seed.js";
-import { daemonSetOf } from "./tenant-companies.js";
+import type { MultiPoolReport } from "../../src/capacity/multi-pool-report.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { askScheduler, hasScheduler } from "../real-scheduler.ts";
+import { nodePool, serviceOf, sizedWorkload, workloadOf, writeScenario } from "../small-scenario.ts";
+import { simulateOneSeed } from "./one-seed.ts";
+import { daemonSetOf } from "./tenant-companies.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

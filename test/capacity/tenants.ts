@@ -1,7 +1,7 @@
 /** Generates two tenants with rules between them, priorities and a DaemonSet, to add to other workloads. */
-import { present } from "../../src/base/assert.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { workloadOf } from "../small-scenario.js";
+import { present } from "../../src/base/assert.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { workloadOf } from "../small-scenario.ts";
 
 export interface Tenants {
   readonly objects: readonly object[];

@@ -5,10 +5,10 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { planCapacity } from "../../src/app/experiments/plan.js";
-import { planLines } from "../../src/report/terminal/plan.js";
-import { plainText } from "../../src/report/terminal/styles.js";
-import { Workspace } from "../app/cli/harness.js";
+import { planCapacity } from "../../src/app/experiments/plan.ts";
+import { planLines } from "../../src/report/terminal/plan.ts";
+import { plainText } from "../../src/report/terminal/styles.ts";
+import { Workspace } from "../app/cli/harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
-import { setUpPlan } from "../../src/capacity/setup.js";
-import { unappliedObjectivesOf } from "../../src/capacity/unapplied-objectives.js";
-import { withoutFailureNames } from "../../src/capacity/variant.js";
-import type { Survival } from "../../src/outages/survivals.js";
-import { openedOf, specOf } from "../assessment/challenge/support.js";
-import { app } from "../outages/company.js";
+import { setUpPlan } from "../../src/capacity/setup.ts";
+import { unappliedObjectivesOf } from "../../src/capacity/unapplied-objectives.ts";
+import { withoutFailureNames } from "../../src/capacity/variant.ts";
+import type { Survival } from "../../src/outages/survivals.ts";
+import { openedOf, specOf } from "../assessment/challenge/support.ts";
+import { app } from "../outages/company.ts";
 
 const DB = "statefulset/default/db";
 const RPO = { metric: "rpo", of: DB, atMost: "0s" };

@@ -3,10 +3,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { measuredUse, samplesNeeded } from "../../src/capacity/percentile.js";
-import type { PodUsage } from "../../src/kube/read/usage.js";
-import { ROOT, Workspace } from "../app/cli/harness.js";
-import { sentencesWith } from "../printed-text.js";
+import { measuredUse, samplesNeeded } from "../../src/capacity/percentile.ts";
+import type { PodUsage } from "../../src/kube/read/usage.ts";
+import { ROOT, Workspace } from "../app/cli/harness.ts";
+import { sentencesWith } from "../printed-text.ts";
 
 function pod(name: string, samples: readonly number[]): PodUsage {
   return {

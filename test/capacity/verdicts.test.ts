@@ -1,18 +1,18 @@
 /** Tests what a plan reads from hand-made runs and verdicts. */
 
 import { describe, expect, it } from "vitest";
-import type { FailureSummaryRow } from "../../src/assessment/judgement/certainty.js";
-import { undecidedOf } from "../../src/assessment/judgement/certainty.js";
-import { measurement } from "../../src/base/metrics/metric-table.js";
-import { NO_REASONS } from "../../src/base/metrics/pending-reasons.js";
-import type { PodRow, Replication } from "../../src/base/metrics/replication.js";
-import { gatheringText, objectivesText } from "../../src/capacity/detail-text.js";
-import { findingsOf } from "../../src/capacity/findings.js";
-import { setAsideFields, withoutSetAside } from "../../src/capacity/set-aside.js";
-import type { Verdict } from "../../src/experiments/runner/objectives.js";
-import type { Gathering } from "../../src/placement/pools/gathering.js";
-import { outagesText } from "../../src/report/phrases/harms.js";
-import { compileRequirements } from "../../src/scenario/compile/requirements.js";
+import type { FailureSummaryRow } from "../../src/assessment/judgement/certainty.ts";
+import { undecidedOf } from "../../src/assessment/judgement/certainty.ts";
+import { measurement } from "../../src/base/metrics/metric-table.ts";
+import { NO_REASONS } from "../../src/base/metrics/pending-reasons.ts";
+import type { PodRow, Replication } from "../../src/base/metrics/replication.ts";
+import { gatheringText, objectivesText } from "../../src/capacity/detail-text.ts";
+import { findingsOf } from "../../src/capacity/findings.ts";
+import { setAsideFields, withoutSetAside } from "../../src/capacity/set-aside.ts";
+import type { Verdict } from "../../src/experiments/runner/objectives.ts";
+import type { Gathering } from "../../src/placement/pools/gathering.ts";
+import { outagesText } from "../../src/report/phrases/harms.ts";
+import { compileRequirements } from "../../src/scenario/compile/requirements.ts";
 import {
   conditionRow,
   DB,
@@ -25,8 +25,8 @@ import {
   SERVICE,
   seconds,
   WEB,
-} from "../hand-made.js";
-import { objectsOf } from "../kube/helpers.js";
+} from "../hand-made.ts";
+import { objectsOf } from "../kube/helpers.ts";
 
 describe("an objective on a mean of 10 with the interval from 6 to 14 in 5 runs", () => {
   const subject = { policy: "default", of: "cluster" };

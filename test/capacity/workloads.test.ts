@@ -1,21 +1,21 @@
 /** Tests how a plan changes the workloads: by load, by growth, by measured use and without their rules. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { assumptionPhrases } from "../../src/base/released-assumptions.js";
-import { formatQuantity } from "../../src/base/units/quantity.js";
-import { measuredSpecs } from "../../src/capacity/measured-use.js";
-import { factorsFor, projectionOf } from "../../src/capacity/months/projection.js";
-import { overridesBetween } from "../../src/capacity/overrides.js";
-import type { PlanOptions } from "../../src/capacity/plan-options.js";
-import { withoutRules } from "../../src/capacity/rules.js";
-import { scaleWorkloads } from "../../src/capacity/scaling.js";
-import { type SizingOptions, sizingOf } from "../../src/capacity/sizing.js";
-import type { KubernetesObject } from "../../src/kube/api/objects.js";
-import type { PodUsage } from "../../src/kube/read/usage.js";
-import { isWorkload, podSpecOf, workloadSize } from "../../src/kube/rules/workload-kinds.js";
-import { defaultProfile } from "../../src/policies/profiles.js";
-import { modelWith } from "../hand-made.js";
-import { objectsOf } from "../kube/helpers.js";
+import { present } from "../../src/base/assert.ts";
+import { assumptionPhrases } from "../../src/base/released-assumptions.ts";
+import { formatQuantity } from "../../src/base/units/quantity.ts";
+import { measuredSpecs } from "../../src/capacity/measured-use.ts";
+import { factorsFor, projectionOf } from "../../src/capacity/months/projection.ts";
+import { overridesBetween } from "../../src/capacity/overrides.ts";
+import type { PlanOptions } from "../../src/capacity/plan-options.ts";
+import { withoutRules } from "../../src/capacity/rules.ts";
+import { scaleWorkloads } from "../../src/capacity/scaling.ts";
+import { type SizingOptions, sizingOf } from "../../src/capacity/sizing.ts";
+import type { KubernetesObject } from "../../src/kube/api/objects.ts";
+import type { PodUsage } from "../../src/kube/read/usage.ts";
+import { isWorkload, podSpecOf, workloadSize } from "../../src/kube/rules/workload-kinds.ts";
+import { defaultProfile } from "../../src/policies/profiles.ts";
+import { modelWith } from "../hand-made.ts";
+import { objectsOf } from "../kube/helpers.ts";
 
 const container = (name: string, fields: object = {}) => ({
   name,

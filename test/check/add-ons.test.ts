@@ -1,17 +1,17 @@
 /** Tests that the provider's add-ons are reported apart. */
 import { describe, expect, it } from "vitest";
-import { addOnBehind } from "../../src/check/add-ons.js";
-import { describeCluster, readObjects } from "../../src/check/cluster.js";
-import { reviewCheck } from "../../src/check/review.js";
-import { addOnsOf } from "../../src/kube/rules/add-ons.js";
-import { checkJunit } from "../../src/report/check/junit.js";
-import { checkMarkdown } from "../../src/report/check/markdown.js";
-import { checkSarif } from "../../src/report/check/sarif.js";
-import { ADD_ONS_TITLE, checkVerdict } from "../../src/report/check/words.js";
-import { checkReport } from "../../src/report/data/check.js";
-import { checkLines } from "../../src/report/terminal/check.js";
-import { checkedWithFixes, inputOf } from "./harness.js";
-import { opened } from "./repository/in-memory.js";
+import { addOnBehind } from "../../src/check/add-ons.ts";
+import { describeCluster, readObjects } from "../../src/check/cluster.ts";
+import { reviewCheck } from "../../src/check/review.ts";
+import { addOnsOf } from "../../src/kube/rules/add-ons.ts";
+import { checkJunit } from "../../src/report/check/junit.ts";
+import { checkMarkdown } from "../../src/report/check/markdown.ts";
+import { checkSarif } from "../../src/report/check/sarif.ts";
+import { ADD_ONS_TITLE, checkVerdict } from "../../src/report/check/words.ts";
+import { checkReport } from "../../src/report/data/check.ts";
+import { checkLines } from "../../src/report/terminal/check.ts";
+import { checkedWithFixes, inputOf } from "./harness.ts";
+import { opened } from "./repository/in-memory.ts";
 
 const MODE = "addonmanager.kubernetes.io/mode";
 const SUBJECT = "deployment/kube-system/dns";

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import type { Finding } from "../../src/base/check/result.js";
-import { annotatedAcceptances } from "../../src/check/annotations.js";
-import { NO_CONFIG } from "../../src/check/config.js";
-import { reviewCheck } from "../../src/check/review.js";
-import { Problems } from "../../src/kube/read/problems.js";
-import { readYaml } from "../../src/kube/read/yaml-reader.js";
-import { finding, result } from "../report/check/results.js";
+import type { Finding } from "../../src/base/check/result.ts";
+import { annotatedAcceptances } from "../../src/check/annotations.ts";
+import { NO_CONFIG } from "../../src/check/config.ts";
+import { reviewCheck } from "../../src/check/review.ts";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { readYaml } from "../../src/kube/read/yaml-reader.ts";
+import { finding, result } from "../report/check/results.ts";
 
 const ACCEPT = "seatrial.dev/accept-single-replica: It keeps its state in memory.";
 const CONTAINERS = "{ containers: [{ name: app, image: app }] }";

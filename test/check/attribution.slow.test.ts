@@ -1,8 +1,8 @@
 /** Tests that each outage is reported under its own cause. */
 import { describe, expect, it } from "vitest";
-import type { Mapping } from "../../src/kube/read/operators/manifest.js";
-import { application, claimSpec, document, HOSTNAME, ownTerms } from "./fixes/applications.js";
-import { assessed, checkedWithFixes, inputOf, verdicts } from "./harness.js";
+import type { Mapping } from "../../src/kube/read/operators/manifest.ts";
+import { application, claimSpec, document, HOSTNAME, ownTerms } from "./fixes/applications.ts";
+import { assessed, checkedWithFixes, inputOf, verdicts } from "./harness.ts";
 
 const RECREATE = { strategy: { type: "Recreate" } };
 

@@ -1,6 +1,6 @@
 /** Tests what the check says about probes that may call another Service. */
 import { describe, expect, it } from "vitest";
-import { assessed } from "./harness.js";
+import { assessed } from "./harness.ts";
 
 const app = (name: string, replicas: number): string => `
 apiVersion: apps/v1

@@ -1,7 +1,7 @@
 /** Tests the severity of an outage in an upgrade that reaches a node before the last node's replacement is Ready. */
 import { describe, expect, it } from "vitest";
-import type { CheckAssessment } from "../../src/check/types.js";
-import { assessed, assessedIn } from "./harness.js";
+import type { CheckAssessment } from "../../src/check/types.ts";
+import { assessed, assessedIn } from "./harness.ts";
 
 /** Each pod has a node of its own, and takes longer to become Ready than the upgrade waits between two nodes. */
 function slowPods(replicas: number, annotations = ""): string {

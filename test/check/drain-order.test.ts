@@ -1,8 +1,8 @@
 /** Tests when an outage in one drain is attributed to the replacement from an earlier drain that is still starting. */
 import { describe, expect, it } from "vitest";
-import { unluckyOrder } from "../../src/check/detection/drain-order.js";
-import type { Impact } from "../../src/check/rules/rule.js";
-import { DB, type Partly, partly, seconds } from "../hand-made.js";
+import { unluckyOrder } from "../../src/check/detection/drain-order.ts";
+import type { Impact } from "../../src/check/rules/rule.ts";
+import { DB, type Partly, partly, seconds } from "../hand-made.ts";
 
 type Target = Partly<Impact["target"]>;
 

@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import type { CheckResult } from "../../src/base/check/result.js";
-import type { CheckReview } from "../../src/base/check/review.js";
-import { baselinesFor, withFormerEnvironments } from "../../src/check/environment-baselines.js";
-import { mergeEnvironments } from "../../src/check/merge-environments.js";
-import { reviewCheck } from "../../src/check/review.js";
-import { omittedPath } from "../../src/kube/read/omissions.js";
-import { baselineOf } from "../../src/migration/baseline.js";
-import { checkSarif } from "../../src/report/check/sarif.js";
-import type { Baseline } from "../../src/scenario/check/baseline.js";
-import { finding, result } from "../report/check/results.js";
+import type { CheckResult } from "../../src/base/check/result.ts";
+import type { CheckReview } from "../../src/base/check/review.ts";
+import { baselinesFor, withFormerEnvironments } from "../../src/check/environment-baselines.ts";
+import { mergeEnvironments } from "../../src/check/merge-environments.ts";
+import { reviewCheck } from "../../src/check/review.ts";
+import { omittedPath } from "../../src/kube/read/omissions.ts";
+import { baselineOf } from "../../src/migration/baseline.ts";
+import { checkSarif } from "../../src/report/check/sarif.ts";
+import type { Baseline } from "../../src/scenario/check/baseline.ts";
+import { finding, result } from "../report/check/results.ts";
 
 type Environments = Record<string, CheckResult>;
 

@@ -1,16 +1,16 @@
 import { join } from "node:path";
 import { expect, it, vi } from "vitest";
-import { type CheckManifestsOptions, checkManifests } from "../../src/app/experiments/check.js";
-import type { TrialResults } from "../../src/check/trials/types.js";
-import { fileSource } from "../../src/kube/read/files.js";
-import { isOnPath } from "../real-api-server.js";
+import { type CheckManifestsOptions, checkManifests } from "../../src/app/experiments/check.ts";
+import type { TrialResults } from "../../src/check/trials/types.ts";
+import { fileSource } from "../../src/kube/read/files.ts";
+import { isOnPath } from "../real-api-server.ts";
 import {
   type Files,
   repository,
   shareProgramRuns,
   skipGarbageCollection,
-} from "../repository/render/support.js";
-import { ZONE } from "./fixes/applications.js";
+} from "../repository/render/support.ts";
+import { ZONE } from "./fixes/applications.ts";
 
 /** Its only weakness is that it has no preStop hook. */
 const application = (replicas: string): string => `apiVersion: apps/v1

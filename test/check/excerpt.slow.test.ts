@@ -1,13 +1,13 @@
 /** SEATRIAL_CHECK_SEEDS sets the number of random snapshots, and SEATRIAL_SEED the first seed. */
 import { describe, expect, it } from "vitest";
-import { describeCluster } from "../../src/check/cluster.js";
-import { groupsOf } from "../../src/check/groups.js";
-import { jobsOf } from "../../src/check/jobs.js";
-import { Simulator } from "../../src/check/trials/simulator.js";
-import type { CheckAssessment } from "../../src/check/types.js";
-import { generateApplication } from "../../tools/generators/applications.js";
-import { generateNodes, generateSnapshot } from "../../tools/generators/clusters.js";
-import { assess, inputOf, seeds, sized } from "./harness.js";
+import { describeCluster } from "../../src/check/cluster.ts";
+import { groupsOf } from "../../src/check/groups.ts";
+import { jobsOf } from "../../src/check/jobs.ts";
+import { Simulator } from "../../src/check/trials/simulator.ts";
+import type { CheckAssessment } from "../../src/check/types.ts";
+import { generateApplication } from "../../tools/generators/applications.ts";
+import { generateNodes, generateSnapshot } from "../../tools/generators/clusters.ts";
+import { assess, inputOf, seeds, sized } from "./harness.ts";
 
 function snapshotOf(seed: string) {
   const weak = generateApplication(seed, "weak", "oneReplica");

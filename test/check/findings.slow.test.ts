@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../src/base/units/time.js";
-import { describeCluster } from "../../src/check/cluster.js";
-import { readCheckConfig } from "../../src/check/config.js";
-import { simulate } from "../../src/cluster/simulate.js";
-import { Problems } from "../../src/kube/read/problems.js";
-import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
-import { loadScenario } from "../../src/scenario/compile/compile.js";
-import { generateApplication, manifestText } from "../../tools/generators/applications.js";
-import { generateNodes } from "../../tools/generators/clusters.js";
-import { assessed, assessedIn, inputOf, jobsFor, verdicts } from "./harness.js";
+import { SECOND } from "../../src/base/units/time.ts";
+import { describeCluster } from "../../src/check/cluster.ts";
+import { readCheckConfig } from "../../src/check/config.ts";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { NO_FILES, withTexts } from "../../src/kube/read/texts.ts";
+import { loadScenario } from "../../src/scenario/compile/compile.ts";
+import { generateApplication, manifestText } from "../../tools/generators/applications.ts";
+import { generateNodes } from "../../tools/generators/clusters.ts";
+import { assessed, assessedIn, inputOf, jobsFor, verdicts } from "./harness.ts";
 
 interface Options {
   readonly replicas?: number;

@@ -1,28 +1,28 @@
 /** SEATRIAL_CHECK_SEEDS sets the number of edited sets of applications, and SEATRIAL_SEED the first seed. */
 import { describe, expect, it } from "vitest";
-import { formatCheck } from "../../src/app/experiments/check-folder.js";
-import type { CheckResult } from "../../src/base/check/result.js";
-import { readCheckInput } from "../../src/check/input.js";
-import { openBaseline } from "../../src/check/open-check.js";
-import { reviewCheck } from "../../src/check/review.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { Problems } from "../../src/kube/read/problems.js";
-import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
+import { formatCheck } from "../../src/app/experiments/check-folder.ts";
+import type { CheckResult } from "../../src/base/check/result.ts";
+import { readCheckInput } from "../../src/check/input.ts";
+import { openBaseline } from "../../src/check/open-check.ts";
+import { reviewCheck } from "../../src/check/review.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { NO_FILES, withTexts } from "../../src/kube/read/texts.ts";
 import {
   type Application,
   generateApplication,
   pick,
   WEAKNESSES,
   type WeaknessName,
-} from "../../tools/generators/applications.js";
+} from "../../tools/generators/applications.ts";
 import {
   type Edit,
   type Files,
   HARMFUL_EDITS,
   HARMLESS_EDITS,
   unedited,
-} from "../../tools/generators/edits.js";
-import { assess, seeds, sized } from "./harness.js";
+} from "../../tools/generators/edits.ts";
+import { assess, seeds, sized } from "./harness.ts";
 
 const REPLICAS_MAX = sized(2, 6);
 

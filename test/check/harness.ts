@@ -1,19 +1,19 @@
 /** Checks manifests in memory, in the test's own thread. */
 
 import { expect } from "vitest";
-import { present } from "../../src/base/assert.js";
-import type { Assumption } from "../../src/base/assumption.js";
-import { createAssessor, type KnownResults } from "../../src/check/assess.js";
-import { type CheckOutput, runCheck } from "../../src/check/check.js";
-import { describeCluster } from "../../src/check/cluster.js";
-import { groupsOf } from "../../src/check/groups.js";
-import { readCheckInput } from "../../src/check/input.js";
-import { jobsOf, type KnownShapes, type PendingJob } from "../../src/check/jobs.js";
-import { runTrials } from "../../src/check/trials/run-trials.js";
-import type { TrialResults } from "../../src/check/trials/types.js";
-import type { CheckAssessment, CheckInput, CheckSettings } from "../../src/check/types.js";
-import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
-import { manifestText } from "../../tools/generators/applications.js";
+import { present } from "../../src/base/assert.ts";
+import type { Assumption } from "../../src/base/assumption.ts";
+import { createAssessor, type KnownResults } from "../../src/check/assess.ts";
+import { type CheckOutput, runCheck } from "../../src/check/check.ts";
+import { describeCluster } from "../../src/check/cluster.ts";
+import { groupsOf } from "../../src/check/groups.ts";
+import { readCheckInput } from "../../src/check/input.ts";
+import { jobsOf, type KnownShapes, type PendingJob } from "../../src/check/jobs.ts";
+import { runTrials } from "../../src/check/trials/run-trials.ts";
+import type { TrialResults } from "../../src/check/trials/types.ts";
+import type { CheckAssessment, CheckInput, CheckSettings } from "../../src/check/types.ts";
+import { NO_FILES, withTexts } from "../../src/kube/read/texts.ts";
+import { manifestText } from "../../tools/generators/applications.ts";
 
 type Manifest = Record<string, unknown>;
 

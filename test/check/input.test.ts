@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { describeCluster } from "../../src/check/cluster.js";
-import { readCheckInput } from "../../src/check/input.js";
-import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
-import { application } from "./fixes/applications.js";
-import { inputOf } from "./harness.js";
+import { describeCluster } from "../../src/check/cluster.ts";
+import { readCheckInput } from "../../src/check/input.ts";
+import { NO_FILES, withTexts } from "../../src/kube/read/texts.ts";
+import { application } from "./fixes/applications.ts";
+import { inputOf } from "./harness.ts";
 
 function read(paths: readonly string[], files: Readonly<Record<string, string>>) {
   const from = withTexts(

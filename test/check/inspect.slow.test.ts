@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
-import type { Omission } from "../../src/base/problem.js";
-import { describeCluster } from "../../src/check/cluster.js";
-import { inspectManifests } from "../../src/check/detection/inspect.js";
-import { groupsOf } from "../../src/check/groups.js";
-import { omittedPath } from "../../src/kube/read/omissions.js";
-import type { Mapping } from "../../src/kube/read/operators/manifest.js";
-import { serviceClients } from "../../src/kube/rules/service-clients.js";
-import { application, budget, document, type Parts, zoneSpread } from "./fixes/applications.js";
-import { assess, checkedWithFixes, inputOf } from "./harness.js";
+import type { Omission } from "../../src/base/problem.ts";
+import { describeCluster } from "../../src/check/cluster.ts";
+import { inspectManifests } from "../../src/check/detection/inspect.ts";
+import { groupsOf } from "../../src/check/groups.ts";
+import { omittedPath } from "../../src/kube/read/omissions.ts";
+import type { Mapping } from "../../src/kube/read/operators/manifest.ts";
+import { serviceClients } from "../../src/kube/rules/service-clients.ts";
+import { application, budget, document, type Parts, zoneSpread } from "./fixes/applications.ts";
+import { assess, checkedWithFixes, inputOf } from "./harness.ts";
 
 /** Returns `SEVERITY RULE` for each defect. Nothing is simulated. */
 function defects(manifests: string): string[] {

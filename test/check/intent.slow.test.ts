@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
-import type { ImportanceLevel } from "../../src/base/check/result.js";
-import { MINUTE } from "../../src/base/units/time.js";
-import { NO_CONFIG } from "../../src/check/config.js";
-import { reviewCheck } from "../../src/check/review.js";
-import type { CheckSettings } from "../../src/check/types.js";
-import { application, document, ZONE } from "./fixes/applications.js";
-import { assessed } from "./harness.js";
+import type { ImportanceLevel } from "../../src/base/check/result.ts";
+import { MINUTE } from "../../src/base/units/time.ts";
+import { NO_CONFIG } from "../../src/check/config.ts";
+import { reviewCheck } from "../../src/check/review.ts";
+import type { CheckSettings } from "../../src/check/types.ts";
+import { application, document, ZONE } from "./fixes/applications.ts";
+import { assessed } from "./harness.ts";
 
 const PIN = { nodeSelector: { [ZONE]: "zone-a" } };
 const SINGLE = application("db");

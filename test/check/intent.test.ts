@@ -1,9 +1,9 @@
 /** Finds the intent that hand-made symptoms contradict. The Service of web calls that of db. */
 import { expect, it } from "vitest";
-import { intentFinder } from "../../src/check/intent.js";
-import type { Symptom } from "../../src/check/trials/types.js";
-import type { CheckSettings } from "../../src/check/types.js";
-import { DB, type Partly, partly, SERVICE, seconds, WEB } from "../hand-made.js";
+import { intentFinder } from "../../src/check/intent.ts";
+import type { Symptom } from "../../src/check/trials/types.ts";
+import type { CheckSettings } from "../../src/check/types.ts";
+import { DB, type Partly, partly, SERVICE, seconds, WEB } from "../hand-made.ts";
 
 const DB_SERVICE = "service/shop/db";
 const WITHOUT_SERVICE = {

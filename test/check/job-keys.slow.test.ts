@@ -4,15 +4,15 @@
  */
 import { expect, it } from "vitest";
 import { parse } from "yaml";
-import { isMapping } from "../../src/base/units/plain-data.js";
-import { describeCluster } from "../../src/check/cluster.js";
-import { NO_CONFIG, readCheckConfig } from "../../src/check/config.js";
-import { groupsOf } from "../../src/check/groups.js";
-import { readCheckInput } from "../../src/check/input.js";
-import { jobsOf } from "../../src/check/jobs.js";
-import { BadInput } from "../../src/experiments/input/bad-input.js";
-import { Problems } from "../../src/kube/read/problems.js";
-import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
+import { isMapping } from "../../src/base/units/plain-data.ts";
+import { describeCluster } from "../../src/check/cluster.ts";
+import { NO_CONFIG, readCheckConfig } from "../../src/check/config.ts";
+import { groupsOf } from "../../src/check/groups.ts";
+import { readCheckInput } from "../../src/check/input.ts";
+import { jobsOf } from "../../src/check/jobs.ts";
+import { BadInput } from "../../src/experiments/input/bad-input.ts";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { NO_FILES, withTexts } from "../../src/kube/read/texts.ts";
 
 /** The data of each manifest by its kind, or of each file by its path. */
 type Documents = Readonly<Record<string, unknown>>;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { checkedWithFixes, inputOf } from "./harness.js";
+import { checkedWithFixes, inputOf } from "./harness.ts";
 
 const labels = { app: "web" };
 const metadata = { name: "web", uid: "web" };

@@ -1,18 +1,18 @@
 /** Tests what a verdict says about schedulers, queues and updates that are simulated in part or not at all. */
 
 import { describe, expect, it } from "vitest";
-import { unmodelledAmong } from "../../src/base/problem.js";
-import { describeCluster } from "../../src/check/cluster.js";
-import { groupsOf } from "../../src/check/groups.js";
-import { listUnchecked } from "../../src/check/unchecked/list.js";
-import { readManifests } from "../../src/kube/read/manifests.js";
-import { Problems } from "../../src/kube/read/problems.js";
-import { readYaml } from "../../src/kube/read/yaml-reader.js";
-import { gapsText, uncheckedTexts } from "../../src/report/check/unchecked.js";
-import { unmodelledSentences } from "../../src/report/summary/unmodelled.js";
-import { loadScenario } from "../../src/scenario/compile/compile.js";
-import { memory, SMALL_SCENARIO } from "../scenario/support.js";
-import { assessed, inputOf } from "./harness.js";
+import { unmodelledAmong } from "../../src/base/problem.ts";
+import { describeCluster } from "../../src/check/cluster.ts";
+import { groupsOf } from "../../src/check/groups.ts";
+import { listUnchecked } from "../../src/check/unchecked/list.ts";
+import { readManifests } from "../../src/kube/read/manifests.ts";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { readYaml } from "../../src/kube/read/yaml-reader.ts";
+import { gapsText, uncheckedTexts } from "../../src/report/check/unchecked.ts";
+import { unmodelledSentences } from "../../src/report/summary/unmodelled.ts";
+import { loadScenario } from "../../src/scenario/compile/compile.ts";
+import { memory, SMALL_SCENARIO } from "../scenario/support.ts";
+import { assessed, inputOf } from "./harness.ts";
 
 const pods = (spec = ""): string =>
   `replicas: 1, selector: { matchLabels: { app: web } }, template: { metadata: { labels: { app: web } }, spec: { containers: [{ name: c, image: i, readinessProbe: { tcpSocket: { port: 80 } } }], ${spec} } }`;

@@ -1,12 +1,12 @@
 /** Tests how cloud load balancers are recognised, and what a check assumes about them. */
 import { describe, expect, it } from "vitest";
-import { describeCluster } from "../../src/check/cluster.js";
-import { readCheckConfig } from "../../src/check/config.js";
-import type { CheckSettings } from "../../src/check/types.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { modelledResources } from "../../src/kube/read/resources.js";
-import { memory } from "../scenario/support.js";
-import { assessed, assessedIn, expectAssumed, inputOf } from "./harness.js";
+import { describeCluster } from "../../src/check/cluster.ts";
+import { readCheckConfig } from "../../src/check/config.ts";
+import type { CheckSettings } from "../../src/check/types.ts";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
+import { modelledResources } from "../../src/kube/read/resources.ts";
+import { memory } from "../scenario/support.ts";
+import { assessed, assessedIn, expectAssumed, inputOf } from "./harness.ts";
 
 const NLB = "service.beta.kubernetes.io/aws-load-balancer";
 const SPREAD =

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { describeCluster } from "../../src/check/cluster.js";
-import type { Mapping } from "../../src/kube/read/operators/manifest.js";
-import { spliceYaml } from "../../src/kube/read/yaml-splice.js";
-import { preStopSleep } from "../../src/remedies/workloads/pods.js";
-import { container, listOf, node, ownerOf, pod, workload } from "../capacity/snapshots.js";
-import { application, document, stepOf } from "./fixes/applications.js";
-import { assessed, assessedIn, inputOf } from "./harness.js";
+import { describeCluster } from "../../src/check/cluster.ts";
+import type { Mapping } from "../../src/kube/read/operators/manifest.ts";
+import { spliceYaml } from "../../src/kube/read/yaml-splice.ts";
+import { preStopSleep } from "../../src/remedies/workloads/pods.ts";
+import { container, listOf, node, ownerOf, pod, workload } from "../capacity/snapshots.ts";
+import { application, document, stepOf } from "./fixes/applications.ts";
+import { assessed, assessedIn, inputOf } from "./harness.ts";
 
 const istio = (kind: string, spec: Mapping): string => document("networking.istio.io/v1", kind, "api", spec);
 const to = (subset: string, weight?: number) => ({ destination: { host: "api", subset }, weight });

@@ -1,9 +1,9 @@
 /** Tests how node autoscalers take part in a check. */
 import { describe, expect, it } from "vitest";
-import { describeCluster } from "../../src/check/cluster.js";
-import type { CheckAssessment } from "../../src/check/types.js";
-import { zonalVolume } from "../cluster/autoscaling/volumes.js";
-import { assessed, assessedIn, expectAssumed, inputOf, verdicts } from "./harness.js";
+import { describeCluster } from "../../src/check/cluster.ts";
+import type { CheckAssessment } from "../../src/check/types.ts";
+import { zonalVolume } from "../cluster/autoscaling/volumes.ts";
+import { assessed, assessedIn, expectAssumed, inputOf, verdicts } from "./harness.ts";
 
 type Mapping = Record<string, unknown>;
 

@@ -1,7 +1,7 @@
 /** What the manifests only hint at: a volume that another tool creates, and a quorum in an unknown image. */
 import { describe, expect, it } from "vitest";
-import { describeCluster } from "../../src/check/cluster.js";
-import { assessed, expectAssumed, inputOf, verdicts } from "./harness.js";
+import { describeCluster } from "../../src/check/cluster.ts";
+import { assessed, expectAssumed, inputOf, verdicts } from "./harness.ts";
 
 function workload(kind: string, replicas: number, container: string, pod = ""): string {
   return `apiVersion: apps/v1

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { Finding } from "../../src/base/check/result.js";
-import type { TimingsInput } from "../../src/scenario/schema/load.js";
-import { assessed, assessedIn } from "./harness.js";
+import type { Finding } from "../../src/base/check/result.ts";
+import type { TimingsInput } from "../../src/scenario/schema/load.ts";
+import { assessed, assessedIn } from "./harness.ts";
 
 const PROBE = "readinessProbe: { tcpSocket: { port: 80 }, periodSeconds: 1 }";
 const HOOK = "lifecycle: { preStop: { sleep: { seconds: 5 } } }";

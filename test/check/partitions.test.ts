@@ -1,10 +1,10 @@
 /** Detects a Kafka's lost partitions in a hand-made zone outage from 100s to 400s, which is noticed within 45s. */
 import { expect, it } from "vitest";
-import type { CauseRow } from "../../src/base/metrics/causes.js";
-import { partitionsUnavailable } from "../../src/check/rules/partitions-unavailable.js";
-import type { Impact } from "../../src/check/rules/rule.js";
-import type { ApplicationModel } from "../../src/cluster/applications/rules/model.js";
-import { constant, DB, type Partly, partly, SERVICE, seconds } from "../hand-made.js";
+import type { CauseRow } from "../../src/base/metrics/causes.ts";
+import { partitionsUnavailable } from "../../src/check/rules/partitions-unavailable.ts";
+import type { Impact } from "../../src/check/rules/rule.ts";
+import type { ApplicationModel } from "../../src/cluster/applications/rules/model.ts";
+import { constant, DB, type Partly, partly, SERVICE, seconds } from "../hand-made.ts";
 
 interface Trial {
   /** A letter for each broker: "x" is in the lost zone. */

@@ -1,18 +1,18 @@
 /** Tests what the check says about the pods and nodes that are broken in a snapshot, and how its trials treat them. */
 import { describe, expect, it } from "vitest";
-import { MINUTE } from "../../src/base/units/time.js";
-import { describeCluster } from "../../src/check/cluster.js";
-import { findFixes } from "../../src/check/fixes/find.js";
-import { reviewCheck } from "../../src/check/review.js";
-import { patched, ZONE } from "../../src/kube/read/operators/manifest.js";
-import { Problems } from "../../src/kube/read/problems.js";
-import { readWithRaw, reducedSnapshot } from "../../src/kube/read/snapshot.js";
-import { generatedDocument } from "../../src/kube/read/yaml-document.js";
-import { presentState } from "../../src/kube/rules/snapshot/present-state.js";
-import { blockedPodsFinder } from "../../src/remedies/manifests/blocked-pods.js";
-import { checkVerdict, factsOf } from "../../src/report/check/words.js";
-import { clusterOf, compiledOf } from "../cluster/scenarios.js";
-import { assess, assessed, assessedIn, inputOf, verdicts } from "./harness.js";
+import { MINUTE } from "../../src/base/units/time.ts";
+import { describeCluster } from "../../src/check/cluster.ts";
+import { findFixes } from "../../src/check/fixes/find.ts";
+import { reviewCheck } from "../../src/check/review.ts";
+import { patched, ZONE } from "../../src/kube/read/operators/manifest.ts";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { readWithRaw, reducedSnapshot } from "../../src/kube/read/snapshot.ts";
+import { generatedDocument } from "../../src/kube/read/yaml-document.ts";
+import { presentState } from "../../src/kube/rules/snapshot/present-state.ts";
+import { blockedPodsFinder } from "../../src/remedies/manifests/blocked-pods.ts";
+import { checkVerdict, factsOf } from "../../src/report/check/words.ts";
+import { clusterOf, compiledOf } from "../cluster/scenarios.ts";
+import { assess, assessed, assessedIn, inputOf, verdicts } from "./harness.ts";
 import {
   CRASHING,
   EVICTED,
@@ -28,7 +28,7 @@ import {
   waiting,
   webhook,
   workload,
-} from "./snapshots.js";
+} from "./snapshots.ts";
 
 type Manifest = Readonly<Record<string, unknown>>;
 

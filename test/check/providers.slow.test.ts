@@ -1,11 +1,11 @@
 /** Tests that the check repairs, upgrades and reclaims nodes as their provider does. */
 import { describe, expect, it } from "vitest";
-import { describeCluster, readObjects } from "../../src/check/cluster.js";
-import { providerAssumptions } from "../../src/check/providers.js";
-import type { CheckAssessment } from "../../src/check/types.js";
-import { spotNodesOf } from "../../src/kube/providers/detect.js";
-import { clusterFacts } from "../../src/scenario/init/facts.js";
-import { assessed, assessedIn, expectAssumed, inputOf, verdicts } from "./harness.js";
+import { describeCluster, readObjects } from "../../src/check/cluster.ts";
+import { providerAssumptions } from "../../src/check/providers.ts";
+import type { CheckAssessment } from "../../src/check/types.ts";
+import { spotNodesOf } from "../../src/kube/providers/detect.ts";
+import { clusterFacts } from "../../src/scenario/init/facts.ts";
+import { assessed, assessedIn, expectAssumed, inputOf, verdicts } from "./harness.ts";
 
 type Mapping = Record<string, unknown>;
 

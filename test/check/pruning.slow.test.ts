@@ -1,9 +1,9 @@
 /** SEATRIAL_CHECK_SEEDS sets the number of random clusters, and SEATRIAL_SEED the first seed. */
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../src/engine/random.js";
-import { generateApplication, WEAKNESSES, type WeaknessName } from "../../tools/generators/applications.js";
-import { generateNodes, generateSnapshot } from "../../tools/generators/clusters.js";
-import { assessed, seeds, sized, verdicts } from "./harness.js";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { generateApplication, WEAKNESSES, type WeaknessName } from "../../tools/generators/applications.ts";
+import { generateNodes, generateSnapshot } from "../../tools/generators/clusters.ts";
+import { assessed, seeds, sized, verdicts } from "./harness.ts";
 
 /** The others name zones and hosts that a random cluster does not have. */
 const KINDS = (Object.keys(WEAKNESSES) as WeaknessName[]).filter(

@@ -1,10 +1,10 @@
 /** Tests that a pod follows a disk that spans zones. */
 import { describe, expect, it } from "vitest";
-import type { CheckSettings } from "../../src/check/types.js";
-import { withReplicaZone } from "../../src/kube/api/storage.js";
-import { completeSnapshot } from "../../src/kube/rules/snapshot/complete.js";
-import { objectsOf } from "../kube/helpers.js";
-import { assessed } from "./harness.js";
+import type { CheckSettings } from "../../src/check/types.ts";
+import { withReplicaZone } from "../../src/kube/api/storage.ts";
+import { completeSnapshot } from "../../src/kube/rules/snapshot/complete.ts";
+import { objectsOf } from "../kube/helpers.ts";
+import { assessed } from "./harness.ts";
 
 const CLAIM = "accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } }";
 const storageClass = (parameters: string): string =>

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { formatCheck } from "../../src/app/experiments/check-folder.js";
-import type { Finding } from "../../src/base/check/result.js";
-import { openCheckFiles } from "../../src/check/open-check.js";
-import { reviewCheck } from "../../src/check/review.js";
-import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
-import { configText, figures, finding, result } from "../report/check/results.js";
+import { formatCheck } from "../../src/app/experiments/check-folder.ts";
+import type { Finding } from "../../src/base/check/result.ts";
+import { openCheckFiles } from "../../src/check/open-check.ts";
+import { reviewCheck } from "../../src/check/review.ts";
+import { NO_FILES, withTexts } from "../../src/kube/read/texts.ts";
+import { configText, figures, finding, result } from "../report/check/results.ts";
 
 function open(texts: Record<string, string>, paths = ["."], options = {}) {
   const warnings: string[] = [];

@@ -1,12 +1,12 @@
 /** Tests that chance, names and resource requests decide neither the findings nor their severity. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { openBaseline } from "../../src/check/open-check.js";
-import { reviewCheck } from "../../src/check/review.js";
-import { Problems } from "../../src/kube/read/problems.js";
-import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
-import { application, HOSTNAME, ownTerms } from "./fixes/applications.js";
-import { assessed } from "./harness.js";
+import { openBaseline } from "../../src/check/open-check.ts";
+import { reviewCheck } from "../../src/check/review.ts";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { NO_FILES, withTexts } from "../../src/kube/read/texts.ts";
+import { application, HOSTNAME, ownTerms } from "./fixes/applications.ts";
+import { assessed } from "./harness.ts";
 
 describe("alike workloads", () => {
   it("get the same findings and figures, whatever their names and requests", async () => {

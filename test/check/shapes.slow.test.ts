@@ -1,12 +1,12 @@
 /** SEATRIAL_CHECK_SEEDS sets the number of generated sets, and SEATRIAL_SEED the first seed. */
 import { describe, expect, it } from "vitest";
-import { isMapping } from "../../src/base/units/plain-data.js";
-import type { KnownShapes, PendingJob } from "../../src/check/jobs.js";
-import { runTrials } from "../../src/check/trials/run-trials.js";
-import type { TrialJob, TrialResults } from "../../src/check/trials/types.js";
-import { BadInput } from "../../src/experiments/input/bad-input.js";
-import { generateApplication, WEAKNESSES, type WeaknessName } from "../../tools/generators/applications.js";
-import { assessed, jobFor, jobsFor, seeds, sized } from "./harness.js";
+import { isMapping } from "../../src/base/units/plain-data.ts";
+import type { KnownShapes, PendingJob } from "../../src/check/jobs.ts";
+import { runTrials } from "../../src/check/trials/run-trials.ts";
+import type { TrialJob, TrialResults } from "../../src/check/trials/types.ts";
+import { BadInput } from "../../src/experiments/input/bad-input.ts";
+import { generateApplication, WEAKNESSES, type WeaknessName } from "../../tools/generators/applications.ts";
+import { assessed, jobFor, jobsFor, seeds, sized } from "./harness.ts";
 
 type Manifest = Record<string, unknown>;
 

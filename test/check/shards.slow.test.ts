@@ -1,7 +1,7 @@
 /** Tests the findings about applications that need more than a majority of their pods. */
 import { describe, expect, it } from "vitest";
-import { application, ZONE } from "./fixes/applications.js";
-import { assessed } from "./harness.js";
+import { application, ZONE } from "./fixes/applications.ts";
+import { assessed } from "./harness.ts";
 
 function spread(image: string, argument: string, replicas: number): string {
   const labelSelector = { matchLabels: { app: "db" } };

@@ -1,15 +1,15 @@
 /** SEATRIAL_CHECK_SEEDS sets the number of generated sets, and SEATRIAL_SEED the first seed. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { bestPlacement } from "../../src/check/trials/placement.js";
-import { apartProbe, sampleProbe } from "../../src/check/trials/probes.js";
-import { runTrials } from "../../src/check/trials/run-trials.js";
-import { setupOf } from "../../src/check/trials/setup.js";
-import { SHORTCUTS, type Shortcut, Simulator } from "../../src/check/trials/simulator.js";
-import type { TrialJob } from "../../src/check/trials/types.js";
-import { generateApplication, WEAKNESSES, type WeaknessName } from "../../tools/generators/applications.js";
-import { generateNodes } from "../../tools/generators/clusters.js";
-import { jobFor, jobsFor, seeds, sized } from "./harness.js";
+import { present } from "../../src/base/assert.ts";
+import { bestPlacement } from "../../src/check/trials/placement.ts";
+import { apartProbe, sampleProbe } from "../../src/check/trials/probes.ts";
+import { runTrials } from "../../src/check/trials/run-trials.ts";
+import { setupOf } from "../../src/check/trials/setup.ts";
+import { SHORTCUTS, type Shortcut, Simulator } from "../../src/check/trials/simulator.ts";
+import type { TrialJob } from "../../src/check/trials/types.ts";
+import { generateApplication, WEAKNESSES, type WeaknessName } from "../../tools/generators/applications.ts";
+import { generateNodes } from "../../tools/generators/clusters.ts";
+import { jobFor, jobsFor, seeds, sized } from "./harness.ts";
 
 const resultsWith = (job: TrialJob, shortcuts: readonly Shortcut[]) =>
   runTrials(job, 0, new Simulator(job, shortcuts));

@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import type { Finding } from "../../src/base/check/result.js";
-import { SECOND } from "../../src/base/units/time.js";
-import { reviewCheck } from "../../src/check/review.js";
-import { simulate } from "../../src/cluster/simulate.js";
-import { NO_FILES, type TextFile, withTexts } from "../../src/kube/read/texts.js";
-import { baselineOf } from "../../src/migration/baseline.js";
-import { factsOf } from "../../src/report/check/words.js";
-import { loadScenario } from "../../src/scenario/compile/compile.js";
-import type { TimingsInput } from "../../src/scenario/schema/load.js";
-import { assessed, assessedIn, checkedWithFixes, inputOf } from "./harness.js";
+import type { Finding } from "../../src/base/check/result.ts";
+import { SECOND } from "../../src/base/units/time.ts";
+import { reviewCheck } from "../../src/check/review.ts";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { NO_FILES, type TextFile, withTexts } from "../../src/kube/read/texts.ts";
+import { baselineOf } from "../../src/migration/baseline.ts";
+import { factsOf } from "../../src/report/check/words.ts";
+import { loadScenario } from "../../src/scenario/compile/compile.ts";
+import type { TimingsInput } from "../../src/scenario/schema/load.ts";
+import { assessed, assessedIn, checkedWithFixes, inputOf } from "./harness.ts";
 
 const WEB = "deployment/shop/web";
 const PROBE = { readinessProbe: { tcpSocket: { port: 80 }, periodSeconds: 5 } };

@@ -1,21 +1,21 @@
 /** SEATRIAL_CHECK_SEEDS sets the number of generated sets, and SEATRIAL_SEED the first seed. */
 import { sum } from "d3-array";
 import { beforeAll, describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { type Finding, SEVERITIES } from "../../src/base/check/result.js";
-import type { CheckAssessment } from "../../src/check/types.js";
-import { simulate } from "../../src/cluster/simulate.js";
-import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
-import { rankCauses } from "../../src/report/causes.js";
-import { loadScenario } from "../../src/scenario/compile/compile.js";
+import { present } from "../../src/base/assert.ts";
+import { type Finding, SEVERITIES } from "../../src/base/check/result.ts";
+import type { CheckAssessment } from "../../src/check/types.ts";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { NO_FILES, withTexts } from "../../src/kube/read/texts.ts";
+import { rankCauses } from "../../src/report/causes.ts";
+import { loadScenario } from "../../src/scenario/compile/compile.ts";
 import {
   generateApplication,
   manifestText,
   WEAKNESSES,
   type WeaknessName,
-} from "../../tools/generators/applications.js";
-import { withDecoys } from "../../tools/generators/decoys.js";
-import { assessed, seeds, sized } from "./harness.js";
+} from "../../tools/generators/applications.ts";
+import { withDecoys } from "../../tools/generators/decoys.ts";
+import { assessed, seeds, sized } from "./harness.ts";
 
 const WELL_BUILT = sized(4, 12);
 const REPLICAS_MAX = sized(3, 6);

@@ -1,7 +1,7 @@
 /** A job in the main thread delays Ctrl-C until it ends, so only a short one may run there. */
 import { expect, it } from "vitest";
-import { workerCount } from "../../src/experiments/runner/worker-count.js";
-import { jobFor } from "./harness.js";
+import { workerCount } from "../../src/experiments/runner/worker-count.ts";
+import { jobFor } from "./harness.ts";
 
 const web = (replicas: number) => ({
   apiVersion: "apps/v1",

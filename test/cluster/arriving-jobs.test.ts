@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { simulate } from "../../src/cluster/simulate.js";
-import { specOf, textOf } from "../assessment/challenge/support.js";
-import { compiledOf } from "./scenarios.js";
+import { present } from "../../src/base/assert.ts";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { specOf, textOf } from "../assessment/challenge/support.ts";
+import { compiledOf } from "./scenarios.ts";
 
 it.each([
   [0, 2],

@@ -1,9 +1,9 @@
 /** Tests that changes to one object apply in the order in which they were made, although their API requests race. */
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import { SECOND } from "../../src/base/units/time.js";
-import { deployment } from "../app/cli/harness.js";
-import { clusterOf, compiledOf } from "./scenarios.js";
+import { SECOND } from "../../src/base/units/time.ts";
+import { deployment } from "../app/cli/harness.ts";
+import { clusterOf, compiledOf } from "./scenarios.ts";
 
 const REPLICATIONS = [0, 1, 2, 3, 4, 5];
 

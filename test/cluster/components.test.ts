@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { measurement } from "../../src/base/metrics/metric-table.js";
-import { ClusterBase } from "../../src/cluster/cluster-base.js";
-import type { Component } from "../../src/cluster/component.js";
-import { ComponentList } from "../../src/cluster/component-list.js";
-import { NetworkState } from "../../src/cluster/network/network.js";
-import { ClusterStore } from "../../src/cluster/store/store.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { clusterOf, threeCentresScenario } from "./scenarios.js";
+import { measurement } from "../../src/base/metrics/metric-table.ts";
+import { ClusterBase } from "../../src/cluster/cluster-base.ts";
+import type { Component } from "../../src/cluster/component.ts";
+import { ComponentList } from "../../src/cluster/component-list.ts";
+import { NetworkState } from "../../src/cluster/network/network.ts";
+import { ClusterStore } from "../../src/cluster/store/store.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { clusterOf, threeCentresScenario } from "./scenarios.ts";
 
 const compiled = threeCentresScenario("    []", { nodes: 1, replicas: 1, horizon: "2m" });
 

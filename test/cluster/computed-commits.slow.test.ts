@@ -6,13 +6,13 @@
 import assert from "node:assert/strict";
 import { deviation, max, mean, min, range, sum } from "d3-array";
 import { expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { MINUTE, SECOND } from "../../src/base/units/time.js";
-import type { Cluster } from "../../src/cluster/cluster.js";
-import type { ScenarioModel } from "../../src/cluster/model/model.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { clusterOf } from "./scenarios.js";
-import { type Burst, burstScenario } from "./write-bursts.js";
+import { present } from "../../src/base/assert.ts";
+import { MINUTE, SECOND } from "../../src/base/units/time.ts";
+import type { Cluster } from "../../src/cluster/cluster.ts";
+import type { ScenarioModel } from "../../src/cluster/model/model.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { clusterOf } from "./scenarios.ts";
+import { type Burst, burstScenario } from "./write-bursts.ts";
 
 const COUNT = Number(process.env.SEATRIAL_CASES ?? 1);
 const FIRST_SEED = Number(process.env.SEATRIAL_SEED ?? 1);

@@ -1,8 +1,8 @@
 /** When a cluster computes its commits. test/etcd/computed-commits.test.ts tests the mechanism. */
 import { expect, it } from "vitest";
-import { MINUTE } from "../../src/base/units/time.js";
-import { clusterOf } from "./scenarios.js";
-import { burstScenario } from "./write-bursts.js";
+import { MINUTE } from "../../src/base/units/time.ts";
+import { clusterOf } from "./scenarios.ts";
+import { burstScenario } from "./write-bursts.ts";
 
 const DOWN = "{ kind: power, scope: { centre: a }, at: 1m }";
 

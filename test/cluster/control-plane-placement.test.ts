@@ -1,10 +1,10 @@
 /** Tests control planes that run outside the cluster or on its nodes. Every run checks the invariants. */
 
 import { describe, expect, it } from "vitest";
-import { MINUTE, SECOND } from "../../src/base/units/time.js";
-import { locationName } from "../../src/cluster/network/rules/locations.js";
-import { expectRefusal } from "./refusal.js";
-import { clusterOf, compiledOf } from "./scenarios.js";
+import { MINUTE, SECOND } from "../../src/base/units/time.ts";
+import { locationName } from "../../src/cluster/network/rules/locations.ts";
+import { expectRefusal } from "./refusal.ts";
+import { clusterOf, compiledOf } from "./scenarios.ts";
 
 const STACKED = "controlPlane: { nodes: [n0, n1, n2] }";
 

@@ -3,8 +3,8 @@
  * (docs/validation/control-plane.md).
  */
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../src/base/units/time.js";
-import { clusterOf, compiledOf, threeCentresScenario } from "./scenarios.js";
+import { SECOND } from "../../src/base/units/time.ts";
+import { clusterOf, compiledOf, threeCentresScenario } from "./scenarios.ts";
 
 const AT = 180 * SECOND;
 

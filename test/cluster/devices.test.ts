@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
-import { MINUTE } from "../../src/base/units/time.js";
-import { clusterOf, compiledOf } from "./scenarios.js";
+import { MINUTE } from "../../src/base/units/time.ts";
+import { clusterOf, compiledOf } from "./scenarios.ts";
 
 /** Two nodes, each with room for two of the six pods. */
 const EXAMPLE = readFileSync(new URL("../../docs/examples/gpus.yaml", import.meta.url), "utf8");

@@ -1,7 +1,7 @@
 /** The part of a fake network that says that all traffic takes the direct links. */
-import type { Network } from "../../src/cluster/core.js";
-import { Hops } from "../../src/cluster/network/hops.js";
-import { linkBetween, type Topology } from "../../src/topology/topology.js";
+import type { Network } from "../../src/cluster/core.ts";
+import { Hops } from "../../src/cluster/network/hops.ts";
+import { linkBetween, type Topology } from "../../src/topology/topology.ts";
 
 export function directRoutes(
   topology: Topology,

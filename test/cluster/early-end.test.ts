@@ -1,10 +1,10 @@
 /** Tests that a failure trial lasts as long as its runbook needs, and no longer. */
 import { expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { HOUR, MINUTE } from "../../src/base/units/time.js";
-import { simulate } from "../../src/cluster/simulate.js";
-import { CITY_LOST, SCALE_STANDBY, twoSites } from "./manual-actions/runbook-support.js";
-import { compiledOf } from "./scenarios.js";
+import { present } from "../../src/base/assert.ts";
+import { HOUR, MINUTE } from "../../src/base/units/time.ts";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { CITY_LOST, SCALE_STANDBY, twoSites } from "./manual-actions/runbook-support.ts";
+import { compiledOf } from "./scenarios.ts";
 
 const earlyEnd = { fromUs: 17 * MINUTE, quietUs: 15 * MINUTE };
 

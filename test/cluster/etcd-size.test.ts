@@ -1,11 +1,11 @@
 /** Tests a full etcd database and its maintenance in a Scenario. */
 
 import { describe, expect, it } from "vitest";
-import type { Replication } from "../../src/base/metrics/replication.js";
-import { MINUTE, SECOND } from "../../src/base/units/time.js";
-import { simulate } from "../../src/cluster/simulate.js";
-import { expectRefusal } from "./refusal.js";
-import { clusterOf, compiledOf } from "./scenarios.js";
+import type { Replication } from "../../src/base/metrics/replication.ts";
+import { MINUTE, SECOND } from "../../src/base/units/time.ts";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { expectRefusal } from "./refusal.ts";
+import { clusterOf, compiledOf } from "./scenarios.ts";
 
 const FILES = {
   "web.yaml": `

@@ -1,8 +1,8 @@
 /** Builders for the tests of exact placements, in three centres with one node each. */
-import { SECOND } from "../../src/base/units/time.js";
-import type { ScenarioModel } from "../../src/cluster/model/model.js";
-import { DB, workload } from "./applications/harness.js";
-import { clusterOf } from "./scenarios.js";
+import { SECOND } from "../../src/base/units/time.ts";
+import type { ScenarioModel } from "../../src/cluster/model/model.ts";
+import { DB, workload } from "./applications/harness.ts";
+import { clusterOf } from "./scenarios.ts";
 
 export const [A, B, C] = ["a-w-0", "b-w-0", "c-w-0"];
 export const SPREAD = workload("db", ["a", "b", "c"]);

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { HOST, spread, ZONE } from "../assessment/challenge/support.js";
-import { awayFrom } from "../capacity/tenants.js";
-import { app, company } from "../outages/company.js";
-import { DB, service, withVolumes, workload } from "./applications/harness.js";
-import { problemsOf, runOf, WEB } from "./cluster-set/support.js";
-import { A, B, C, exact, lost, ruled, SPREAD, SYNC, stateAt } from "./exact-placement-support.js";
-import { expectSameRun, warmUpOf } from "./warm-up-support.js";
+import { present } from "../../src/base/assert.ts";
+import { HOST, spread, ZONE } from "../assessment/challenge/support.ts";
+import { awayFrom } from "../capacity/tenants.ts";
+import { app, company } from "../outages/company.ts";
+import { DB, service, withVolumes, workload } from "./applications/harness.ts";
+import { problemsOf, runOf, WEB } from "./cluster-set/support.ts";
+import { A, B, C, exact, lost, ruled, SPREAD, SYNC, stateAt } from "./exact-placement-support.ts";
+import { expectSameRun, warmUpOf } from "./warm-up-support.ts";
 
 const PAY = "statefulset/default/pay";
 

@@ -1,8 +1,8 @@
 /** A placement names the first primary of a store, and its synchronous standby. */
 import { describe, expect, it } from "vitest";
-import { app, company } from "../outages/company.js";
-import { DB, run, withVolumes } from "./applications/harness.js";
-import { A, B, C, exact, lost, ruled, SPREAD, SYNC, stateAt } from "./exact-placement-support.js";
+import { app, company } from "../outages/company.ts";
+import { DB, run, withVolumes } from "./applications/harness.ts";
+import { A, B, C, exact, lost, ruled, SPREAD, SYNC, stateAt } from "./exact-placement-support.ts";
 
 describe.each(["0s", "2m"])("the first roles, with a warm-up of %s,", (warmUp) => {
   it.each(["patroni", "cloudnativepg", "etcd", "mongodb", "postgresql-replication"])(

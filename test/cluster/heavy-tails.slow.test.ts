@@ -3,7 +3,7 @@
  * ends.
  */
 import { describe, expect, it } from "vitest";
-import { clusterOf, compiledOf } from "./scenarios.js";
+import { clusterOf, compiledOf } from "./scenarios.ts";
 
 describe("a heavy-tailed distribution", () => {
   it("may yield repair times and durations beyond the range of the clock", () => {

@@ -4,12 +4,12 @@
  * heartbeat, lease renewal, node health check and round of the pod garbage collector.
  */
 import { describe, expect, it } from "vitest";
-import type { Variate } from "../../src/base/units/variate.js";
-import type { Model } from "../../src/cluster/model/model.js";
-import { runModel, simulate, tablesOf } from "../../src/cluster/simulate.js";
-import { logNormalOf } from "../../src/engine/variates.js";
-import { expectSameAsReference } from "./idle-scenarios.js";
-import { threeCentresScenario } from "./scenarios.js";
+import type { Variate } from "../../src/base/units/variate.ts";
+import type { Model } from "../../src/cluster/model/model.ts";
+import { runModel, simulate, tablesOf } from "../../src/cluster/simulate.ts";
+import { logNormalOf } from "../../src/engine/variates.ts";
+import { expectSameAsReference } from "./idle-scenarios.ts";
+import { threeCentresScenario } from "./scenarios.ts";
 
 type Topology = Model["topology"];
 

@@ -3,13 +3,13 @@
  * timers' periods, so that they tie with lease renewals, monitor passes and rounds of the pod garbage collector.
  */
 import { expect } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { Cluster } from "../../src/cluster/cluster.js";
-import type { EventName } from "../../src/cluster/events.js";
-import type { ScenarioModel } from "../../src/cluster/model/model.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { registryWith } from "../../src/policies/registry.js";
-import { compiledOf, threeCentres } from "./scenarios.js";
+import { present } from "../../src/base/assert.ts";
+import { Cluster } from "../../src/cluster/cluster.ts";
+import type { EventName } from "../../src/cluster/events.ts";
+import type { ScenarioModel } from "../../src/cluster/model/model.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { registryWith } from "../../src/policies/registry.ts";
+import { compiledOf, threeCentres } from "./scenarios.ts";
 
 const CENTRES = ["a", "b", "c"];
 const NODES_PER_CENTRE = 4;

@@ -1,6 +1,6 @@
 /** idle-fast-forward.slow.test.ts compares more scenarios, and those with the members of etcd. */
 import { describe, expect, it } from "vitest";
-import { expectSameAsReference, smallCluster, traced } from "./idle-scenarios.js";
+import { expectSameAsReference, smallCluster, traced } from "./idle-scenarios.ts";
 
 describe("idle fast-forward of leader election, monitor passes and pod garbage collection", () => {
   it.each([1, 2, 3, 4, 5])("keeps all other events and their order (seed %i)", (seed) => {

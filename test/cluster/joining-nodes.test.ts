@@ -3,9 +3,9 @@
  * every event.
  */
 import { describe, expect, it } from "vitest";
-import { MINUTE, SECOND } from "../../src/base/units/time.js";
-import type { Model, ScenarioModel } from "../../src/cluster/model/model.js";
-import { clusterOf, compiledOf } from "./scenarios.js";
+import { MINUTE, SECOND } from "../../src/base/units/time.ts";
+import type { Model, ScenarioModel } from "../../src/cluster/model/model.ts";
+import { clusterOf, compiledOf } from "./scenarios.ts";
 
 const JOINS_US = 2 * MINUTE;
 

@@ -1,9 +1,9 @@
 /** A test harness with nodes, kubelets and the node controllers, on a fake API that can be switched off. */
 
-import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.js";
-import type { Variate } from "../../src/base/units/variate.js";
-import { TokenBucket } from "../../src/cluster/api-servers/token-bucket.js";
-import { PodGc } from "../../src/cluster/controllers/pod-gc.js";
+import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.ts";
+import type { Variate } from "../../src/base/units/variate.ts";
+import { TokenBucket } from "../../src/cluster/api-servers/token-bucket.ts";
+import { PodGc } from "../../src/cluster/controllers/pod-gc.ts";
 import {
   type Api,
   type ApiClient,
@@ -12,26 +12,26 @@ import {
   type Network,
   Noise,
   type RequestOutcome,
-} from "../../src/cluster/core.js";
-import { EVENT_NAMES, type EventName } from "../../src/cluster/events.js";
-import { Kubelets } from "../../src/cluster/kubelets/kubelet.js";
-import type { Model } from "../../src/cluster/model/model.js";
-import { NodeLeases } from "../../src/cluster/nodes/leases.js";
-import { NodeLifecycle } from "../../src/cluster/nodes/node-lifecycle.js";
-import { TaintEviction } from "../../src/cluster/nodes/taint-eviction.js";
-import type { Observer } from "../../src/cluster/observer.js";
-import type { PodOwner, PodRecord } from "../../src/cluster/store/records.js";
-import { ClusterStore } from "../../src/cluster/store/store.js";
-import type { ApiChange, ApiWrite } from "../../src/cluster/store/writes.js";
-import { AttachDetachController } from "../../src/cluster/volumes/attach-detach.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { type Handler, Simulation } from "../../src/engine/simulation.js";
-import type { ResourceList } from "../../src/kube/api/metadata.js";
-import type { KubernetesObject } from "../../src/kube/api/objects.js";
-import { emptyPodSpec, type PodTemplate } from "../../src/kube/api/pods.js";
-import type { Taint, Toleration } from "../../src/kube/api/tolerations.js";
-import { layOutTopology } from "../../src/topology/topology.js";
-import { directRoutes } from "./direct-routes.js";
+} from "../../src/cluster/core.ts";
+import { EVENT_NAMES, type EventName } from "../../src/cluster/events.ts";
+import { Kubelets } from "../../src/cluster/kubelets/kubelet.ts";
+import type { Model } from "../../src/cluster/model/model.ts";
+import { NodeLeases } from "../../src/cluster/nodes/leases.ts";
+import { NodeLifecycle } from "../../src/cluster/nodes/node-lifecycle.ts";
+import { TaintEviction } from "../../src/cluster/nodes/taint-eviction.ts";
+import type { Observer } from "../../src/cluster/observer.ts";
+import type { PodOwner, PodRecord } from "../../src/cluster/store/records.ts";
+import { ClusterStore } from "../../src/cluster/store/store.ts";
+import type { ApiChange, ApiWrite } from "../../src/cluster/store/writes.ts";
+import { AttachDetachController } from "../../src/cluster/volumes/attach-detach.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { type Handler, Simulation } from "../../src/engine/simulation.ts";
+import type { ResourceList } from "../../src/kube/api/metadata.ts";
+import type { KubernetesObject } from "../../src/kube/api/objects.ts";
+import { emptyPodSpec, type PodTemplate } from "../../src/kube/api/pods.ts";
+import type { Taint, Toleration } from "../../src/kube/api/tolerations.ts";
+import { layOutTopology } from "../../src/topology/topology.ts";
+import { directRoutes } from "./direct-routes.ts";
 
 export const constant = (value: number): Variate => ({ kind: "constant", value });
 

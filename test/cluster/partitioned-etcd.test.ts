@@ -1,8 +1,8 @@
 /** Guards the number of etcd's events in a whole cluster. test/etcd/steady-partition.test.ts tests the mechanism. */
 import { expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { simulate } from "../../src/cluster/simulate.js";
-import { threeCentresScenario } from "./scenarios.js";
+import { present } from "../../src/base/assert.ts";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { threeCentresScenario } from "./scenarios.ts";
 
 it("an hour with an isolated centre costs few etcd events, although the majority keeps committing", () => {
   const failure = "    - { kind: isolate, scope: { centre: production }, at: 2m }";

@@ -3,10 +3,10 @@
  * random numbers. A policy that causes extra samples of one kind then does not change the samples of another.
  */
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../src/base/units/time.js";
-import { Noise } from "../../src/cluster/core.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { clusterOf, compiledOf, threeCentresScenario } from "./scenarios.js";
+import { SECOND } from "../../src/base/units/time.ts";
+import { Noise } from "../../src/cluster/core.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { clusterOf, compiledOf, threeCentresScenario } from "./scenarios.ts";
 
 describe("noise", () => {
   it("keeps the numbers of one purpose unchanged when another purpose takes more", () => {

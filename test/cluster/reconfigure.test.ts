@@ -1,9 +1,9 @@
 /** Tests settings and nodes that change during a run. */
 import { describe, expect, it } from "vitest";
-import { simulate } from "../../src/cluster/simulate.js";
-import { formatProblem } from "../../src/kube/read/problems.js";
-import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
-import { loadScenario } from "../../src/scenario/compile/compile.js";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { formatProblem } from "../../src/kube/read/problems.ts";
+import { NO_FILES, withTexts } from "../../src/kube/read/texts.ts";
+import { loadScenario } from "../../src/scenario/compile/compile.ts";
 
 const MINUTE = 60e6;
 

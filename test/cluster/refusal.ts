@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import { InvalidScenario } from "./scenarios.js";
+import { InvalidScenario } from "./scenarios.ts";
 
 /** Expects that compiling fails at the field whose path ends with `pathEnd`, and records the messages about it. */
 export function expectRefusal(compile: () => unknown, pathEnd: string): void {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { simulate } from "../../src/cluster/simulate.js";
-import { diagnoseOutage } from "../../src/outages/diagnosis/diagnose.js";
+import { present } from "../../src/base/assert.ts";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { diagnoseOutage } from "../../src/outages/diagnosis/diagnose.ts";
 import {
   CLUSTERS,
   loseCity,
@@ -9,9 +9,9 @@ import {
   steps,
   WEB,
   web,
-} from "../assessment/simplifications/simplification-cases.js";
-import { app, company } from "../outages/company.js";
-import { object, pod } from "../scenario/evidence/objects.js";
+} from "../assessment/simplifications/simplification-cases.ts";
+import { app, company } from "../outages/company.ts";
+import { object, pod } from "../scenario/evidence/objects.ts";
 
 const enforcing = (level: string) => ({
   apiVersion: "v1",

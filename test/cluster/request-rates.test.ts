@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import type { Model } from "../../src/cluster/model/model.js";
-import { requestRates } from "../../src/cluster/model/request-rates.js";
-import { DB, modelWith, type Partly, WEB } from "../hand-made.js";
+import type { Model } from "../../src/cluster/model/model.ts";
+import { requestRates } from "../../src/cluster/model/request-rates.ts";
+import { DB, modelWith, type Partly, WEB } from "../hand-made.ts";
 
 function served(kind: "Deployment" | "StatefulSet", name: string, replicas: number) {
   const [metadata, labels] = [{ namespace: "shop", name }, { app: name }];

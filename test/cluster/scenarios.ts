@@ -1,17 +1,17 @@
 /** Small scenario files for tests that run the whole cluster. */
 
-import type { Problem } from "../../src/base/problem.js";
-import { Cluster } from "../../src/cluster/cluster.js";
-import { Invariants } from "../../src/cluster/invariants/invariants.js";
-import type { ScenarioModel } from "../../src/cluster/model/model.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { JsonLocator } from "../../src/kube/read/json-locator.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import type { YamlPath } from "../../src/kube/read/yaml-document.js";
-import { lineAndColumn } from "../../src/kube/read/yaml-parts.js";
-import { registryWith } from "../../src/policies/registry.js";
-import { compile } from "../../src/scenario/compile/compile.js";
-import { type ParsedScenario, parseScenario, validateScenario } from "../../src/scenario/scenario.js";
+import type { Problem } from "../../src/base/problem.ts";
+import { Cluster } from "../../src/cluster/cluster.ts";
+import { Invariants } from "../../src/cluster/invariants/invariants.ts";
+import type { ScenarioModel } from "../../src/cluster/model/model.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { JsonLocator } from "../../src/kube/read/json-locator.ts";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
+import type { YamlPath } from "../../src/kube/read/yaml-document.ts";
+import { lineAndColumn } from "../../src/kube/read/yaml-parts.ts";
+import { registryWith } from "../../src/policies/registry.ts";
+import { compile } from "../../src/scenario/compile/compile.ts";
+import { type ParsedScenario, parseScenario, validateScenario } from "../../src/scenario/scenario.ts";
 
 export class InvalidScenario extends Error {
   readonly problems: readonly Problem[];

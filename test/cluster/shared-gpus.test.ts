@@ -1,9 +1,9 @@
 /** Fractional GPU requests in the simulation. Each node has two GPUs, and amounts are in thousandths of one. */
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import { MINUTE } from "../../src/base/units/time.js";
-import { GPU_MILLI } from "../../src/kube/api/well-known.js";
-import { clusterOf, compiledOf } from "./scenarios.js";
+import { MINUTE } from "../../src/base/units/time.ts";
+import { GPU_MILLI } from "../../src/kube/api/well-known.ts";
+import { clusterOf, compiledOf } from "./scenarios.ts";
 
 function specOf(gpuMilli: number) {
   return {

@@ -1,12 +1,12 @@
 /** Tests a standby cluster that serves users while the primary cluster is down. */
 
 import { describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { MINUTE } from "../../src/base/units/time.js";
-import type { ScenarioModel } from "../../src/cluster/model/model.js";
-import { simulate } from "../../src/cluster/simulate.js";
-import { expectRefusal } from "./refusal.js";
-import { clusterOf, compiledOf } from "./scenarios.js";
+import { present } from "../../src/base/assert.ts";
+import { MINUTE } from "../../src/base/units/time.ts";
+import type { ScenarioModel } from "../../src/cluster/model/model.ts";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { expectRefusal } from "./refusal.ts";
+import { clusterOf, compiledOf } from "./scenarios.ts";
 
 function scenarioWith(failures: string, more = "", network = "entryFailover: 60s"): ScenarioModel {
   return compiledOf(`

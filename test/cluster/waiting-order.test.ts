@@ -1,8 +1,8 @@
 /** Compares the scheduling queue's heap with a sorted list. */
 import { equal } from "node:assert/strict";
 import { expect, it } from "vitest";
-import { Heap } from "../../src/cluster/scheduler/heap.js";
-import { RandomStreams } from "../../src/engine/random.js";
+import { Heap } from "../../src/cluster/scheduler/heap.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
 
 interface Entry {
   readonly rank: number;

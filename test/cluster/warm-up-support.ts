@@ -1,9 +1,9 @@
 import { expect } from "vitest";
-import type { Replication } from "../../src/base/metrics/replication.js";
-import type { Model, PolicyModel } from "../../src/cluster/model/model.js";
-import { runModel, tablesOf } from "../../src/cluster/simulate.js";
-import { canShareWarmUp, WarmUp } from "../../src/cluster/warm-up.js";
-import { registryWith } from "../../src/policies/registry.js";
+import type { Replication } from "../../src/base/metrics/replication.ts";
+import type { Model, PolicyModel } from "../../src/cluster/model/model.ts";
+import { runModel, tablesOf } from "../../src/cluster/simulate.ts";
+import { canShareWarmUp, WarmUp } from "../../src/cluster/warm-up.ts";
+import { registryWith } from "../../src/policies/registry.ts";
 
 const OPTIONS = { events: true };
 /** Whole microseconds times a round rate can lie exactly between two roundings, where the last bit would decide. */

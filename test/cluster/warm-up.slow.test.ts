@@ -2,13 +2,13 @@
 
 import { range } from "d3-array";
 import { expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { MINUTE, SECOND } from "../../src/base/units/time.js";
-import type { FailureModel } from "../../src/cluster/model/failures.js";
-import { standardFailures } from "../../src/outages/standard-failures.js";
-import { combinationOf } from "./fuzz/combinations/features.js";
-import { compiledOf } from "./scenarios.js";
-import { expectSameRun, warmUpOf } from "./warm-up-support.js";
+import { present } from "../../src/base/assert.ts";
+import { MINUTE, SECOND } from "../../src/base/units/time.ts";
+import type { FailureModel } from "../../src/cluster/model/failures.ts";
+import { standardFailures } from "../../src/outages/standard-failures.ts";
+import { combinationOf } from "./fuzz/combinations/features.ts";
+import { compiledOf } from "./scenarios.ts";
+import { expectSameRun, warmUpOf } from "./warm-up-support.ts";
 
 const COUNT = Number(process.env.SEATRIAL_CASES ?? 8);
 const FIRST_SEED = Number(process.env.SEATRIAL_SEED ?? 1);

@@ -1,12 +1,12 @@
 import { describe, expect, it, vi } from "vitest";
-import { present } from "../../src/base/assert.js";
-import type { ScenarioModel } from "../../src/cluster/model/model.js";
-import { simulate } from "../../src/cluster/simulate.js";
-import { WarmUp } from "../../src/cluster/warm-up.js";
-import { simulateCluster } from "../../src/experiments/runner/simulate-cluster.js";
-import { PLAIN_CONTEXT } from "../../src/experiments/runner/worker-messages.js";
-import { app, company } from "../outages/company.js";
-import { expectSameRun, warmUpOf } from "./warm-up-support.js";
+import { present } from "../../src/base/assert.ts";
+import type { ScenarioModel } from "../../src/cluster/model/model.ts";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { WarmUp } from "../../src/cluster/warm-up.ts";
+import { simulateCluster } from "../../src/experiments/runner/simulate-cluster.ts";
+import { PLAIN_CONTEXT } from "../../src/experiments/runner/worker-messages.ts";
+import { app, company } from "../outages/company.ts";
+import { expectSameRun, warmUpOf } from "./warm-up-support.ts";
 
 const WEB = app("web", 6);
 const lost = (scope: object, more = {}) => ({ failures: [{ kind: "power", scope, at: "70s", ...more }] });

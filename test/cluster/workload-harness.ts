@@ -4,16 +4,16 @@
  * untainted node with the fewest pods, and fake kubelets start and stop pods after fixed delays.
  */
 
-import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.js";
-import type { Variate } from "../../src/base/units/variate.js";
-import { TokenBucket } from "../../src/cluster/api-servers/token-bucket.js";
-import { DaemonSetController } from "../../src/cluster/controllers/daemon-set.js";
-import { DeploymentController } from "../../src/cluster/controllers/deployment.js";
-import { EndpointSliceController } from "../../src/cluster/controllers/endpoint-slice.js";
-import { JobController } from "../../src/cluster/controllers/job.js";
-import { ReplicaSetController } from "../../src/cluster/controllers/replica-set.js";
-import { StatefulSetController } from "../../src/cluster/controllers/stateful-set.js";
-import { WorkQueues } from "../../src/cluster/controllers/work-queue.js";
+import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.ts";
+import type { Variate } from "../../src/base/units/variate.ts";
+import { TokenBucket } from "../../src/cluster/api-servers/token-bucket.ts";
+import { DaemonSetController } from "../../src/cluster/controllers/daemon-set.ts";
+import { DeploymentController } from "../../src/cluster/controllers/deployment.ts";
+import { EndpointSliceController } from "../../src/cluster/controllers/endpoint-slice.ts";
+import { JobController } from "../../src/cluster/controllers/job.ts";
+import { ReplicaSetController } from "../../src/cluster/controllers/replica-set.ts";
+import { StatefulSetController } from "../../src/cluster/controllers/stateful-set.ts";
+import { WorkQueues } from "../../src/cluster/controllers/work-queue.ts";
 import {
   type Api,
   type ApiClient,
@@ -23,25 +23,25 @@ import {
   type Network,
   Noise,
   type RequestOutcome,
-} from "../../src/cluster/core.js";
-import type { DiscoveryModel } from "../../src/cluster/discovery/rules/model.js";
-import type { EntryPointModel } from "../../src/cluster/entry-points/rules/model.js";
-import { EVENT_NAMES, type EventName } from "../../src/cluster/events.js";
-import type { Model } from "../../src/cluster/model/model.js";
-import type { ContainerModel, TrafficModel } from "../../src/cluster/model/network.js";
-import type { ArrivalModel, RolloutModel } from "../../src/cluster/model/workload.js";
-import type { Observer } from "../../src/cluster/observer.js";
-import { applyInitialObjects } from "../../src/cluster/store/initial-objects.js";
-import type { PodRecord } from "../../src/cluster/store/records.js";
-import { ClusterStore } from "../../src/cluster/store/store.js";
-import type { ApiChange, ApiWrite } from "../../src/cluster/store/writes.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { type Handler, type Handlers, Simulation } from "../../src/engine/simulation.js";
-import { SlotTable } from "../../src/engine/slots.js";
-import type { KubernetesObject } from "../../src/kube/api/objects.js";
-import { emptyPodSpec, type PodSpec, type PodTemplate } from "../../src/kube/api/pods.js";
-import { layOutTopology, type PlacedNodeSpec } from "../../src/topology/topology.js";
-import { directRoutes } from "./direct-routes.js";
+} from "../../src/cluster/core.ts";
+import type { DiscoveryModel } from "../../src/cluster/discovery/rules/model.ts";
+import type { EntryPointModel } from "../../src/cluster/entry-points/rules/model.ts";
+import { EVENT_NAMES, type EventName } from "../../src/cluster/events.ts";
+import type { Model } from "../../src/cluster/model/model.ts";
+import type { ContainerModel, TrafficModel } from "../../src/cluster/model/network.ts";
+import type { ArrivalModel, RolloutModel } from "../../src/cluster/model/workload.ts";
+import type { Observer } from "../../src/cluster/observer.ts";
+import { applyInitialObjects } from "../../src/cluster/store/initial-objects.ts";
+import type { PodRecord } from "../../src/cluster/store/records.ts";
+import { ClusterStore } from "../../src/cluster/store/store.ts";
+import type { ApiChange, ApiWrite } from "../../src/cluster/store/writes.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { type Handler, type Handlers, Simulation } from "../../src/engine/simulation.ts";
+import { SlotTable } from "../../src/engine/slots.ts";
+import type { KubernetesObject } from "../../src/kube/api/objects.ts";
+import { emptyPodSpec, type PodSpec, type PodTemplate } from "../../src/kube/api/pods.ts";
+import { layOutTopology, type PlacedNodeSpec } from "../../src/topology/topology.ts";
+import { directRoutes } from "./direct-routes.ts";
 
 export interface HarnessOptions {
   readonly seed?: string;

@@ -1,6 +1,6 @@
 /** A scenario with a burst of writes, in which every pod has only one node to go to. */
-import type { ScenarioModel } from "../../src/cluster/model/model.js";
-import { compiledOf } from "./scenarios.js";
+import type { ScenarioModel } from "../../src/cluster/model/model.ts";
+import { compiledOf } from "./scenarios.ts";
 
 const CENTRES = ["a", "b", "c"];
 

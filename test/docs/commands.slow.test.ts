@@ -3,9 +3,9 @@
  * quoted output, run `npm run wording -- test/docs`.
  */
 import { describe, it } from "vitest";
-import { isOnPath } from "../real-api-server.js";
-import { expectPageToMatchCommands } from "./page-runner.js";
-import { GUIDES } from "./pages.js";
+import { isOnPath } from "../real-api-server.ts";
+import { expectPageToMatchCommands } from "./page-runner.ts";
+import { GUIDES } from "./pages.ts";
 
 describe("the commands in the manual", () => {
   const canRender = isOnPath("helm") && isOnPath("kustomize");

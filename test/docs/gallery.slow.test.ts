@@ -5,12 +5,12 @@
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { withGenerated } from "../../tools/docs/markdown.js";
-import type { Entry } from "../../tools/gallery/entry.js";
-import { GALLERY, GALLERY_PAGE, sectionText } from "../../tools/gallery/list.js";
-import { Results } from "../../tools/gallery/results.js";
-import { Workspace } from "../app/cli/harness.js";
-import { ROOT, readPage } from "./pages.js";
+import { withGenerated } from "../../tools/docs/markdown.ts";
+import type { Entry } from "../../tools/gallery/entry.ts";
+import { GALLERY, GALLERY_PAGE, sectionText } from "../../tools/gallery/list.ts";
+import { Results } from "../../tools/gallery/results.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { ROOT, readPage } from "./pages.ts";
 
 const IS_NIGHTLY = process.env.SEATRIAL_SCENARIOS === "all";
 

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join, posix } from "node:path";
 import { describe, expect, it } from "vitest";
-import { captures, markdownFiles, ROOT, readPage } from "./pages.js";
+import { captures, markdownFiles, ROOT, readPage } from "./pages.ts";
 
 describe.each(markdownFiles())("%s", (page) => {
   it("links only to files and headings that exist", () => {

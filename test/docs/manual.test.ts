@@ -2,9 +2,9 @@
 import { readdirSync } from "node:fs";
 import { join, posix } from "node:path";
 import { describe, expect, it } from "vitest";
-import { main } from "../../src/app/cli/program.js";
-import { commandText, GALLERY, GALLERY_PAGE } from "../../tools/gallery/list.js";
-import { captures, GUIDES, markdownFiles, ROOT, readPage } from "./pages.js";
+import { main } from "../../src/app/cli/program.ts";
+import { commandText, GALLERY, GALLERY_PAGE } from "../../tools/gallery/list.ts";
+import { captures, GUIDES, markdownFiles, ROOT, readPage } from "./pages.ts";
 
 describe("the manual", () => {
   it("shows an example of every command that --help lists", async () => {

@@ -13,8 +13,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { ROOT } from "./pages.js";
-import { Shell } from "./shell.js";
+import { ROOT } from "./pages.ts";
+import { Shell } from "./shell.ts";
 
 const BLOCK = /^(?: *<!-- ([^\n]*) -->\n)?( *)```(\w+)\n(.*?)^\2```$/gms;
 

@@ -4,28 +4,28 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { EXIT } from "../../src/app/cli/exit.js";
-import { METRICS } from "../../src/base/metrics/metric-table.js";
-import { RULE_NAMES } from "../../src/check/rules/list.js";
-import { builtInModelsReference } from "../../tools/docs/built-in-models.js";
-import { rulePage, ruleTable } from "../../tools/docs/check-rules.js";
-import { cliReference } from "../../tools/docs/cli-reference.js";
-import { failureKindsReference } from "../../tools/docs/failure-kinds.js";
+import { EXIT } from "../../src/app/cli/exit.ts";
+import { METRICS } from "../../src/base/metrics/metric-table.ts";
+import { RULE_NAMES } from "../../src/check/rules/list.ts";
+import { builtInModelsReference } from "../../tools/docs/built-in-models.ts";
+import { rulePage, ruleTable } from "../../tools/docs/check-rules.ts";
+import { cliReference } from "../../tools/docs/cli-reference.ts";
+import { failureKindsReference } from "../../tools/docs/failure-kinds.ts";
 import {
   checkReference,
   etcdStudyReference,
   scenarioReference,
   studyReference,
-} from "../../tools/docs/field-reference.js";
-import { withGenerated } from "../../tools/docs/markdown.js";
-import { boundReference, metricReference } from "../../tools/docs/metric-reference.js";
-import { OUTPUT_TABLES } from "../../tools/docs/output-reference.js";
-import { proceduresReference } from "../../tools/docs/procedures.js";
+} from "../../tools/docs/field-reference.ts";
+import { withGenerated } from "../../tools/docs/markdown.ts";
+import { boundReference, metricReference } from "../../tools/docs/metric-reference.ts";
+import { OUTPUT_TABLES } from "../../tools/docs/output-reference.ts";
+import { proceduresReference } from "../../tools/docs/procedures.ts";
 import {
   doubtsReference,
   simplificationsReference,
   warningsReference,
-} from "../../tools/docs/simplifications.js";
+} from "../../tools/docs/simplifications.ts";
 
 type Sections = Record<string, string>;
 

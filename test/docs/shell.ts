@@ -9,9 +9,9 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { expect, vi } from "vitest";
-import { type CommandResult, Workspace } from "../app/cli/harness.js";
-import { WORKER_COMMANDS } from "../worker-commands.js";
-import { ROOT, readPage } from "./pages.js";
+import { type CommandResult, Workspace } from "../app/cli/harness.ts";
+import { WORKER_COMMANDS } from "../worker-commands.ts";
+import { ROOT, readPage } from "./pages.ts";
 
 const PLAIN_COMMAND = /^seatrial( [\w./%=,:-]+)+$/;
 const LINKED_FOLDERS = ["docs", "scenarios"];

@@ -1,8 +1,8 @@
 /** Which observations change an input, and which remain a difference. */
 import { basename } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { Workspace } from "../app/cli/harness.js";
-import { compared, INPUTS, scenarioWith } from "./rehearsal.js";
+import { Workspace } from "../app/cli/harness.ts";
+import { compared, INPUTS, scenarioWith } from "./rehearsal.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

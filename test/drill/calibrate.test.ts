@@ -1,16 +1,16 @@
 /** Derives inputs from hand-made observations. Times are in seconds. */
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { SECOND } from "../../src/base/units/time.js";
-import { type Calibration, type CalibrationSources, calibrationsOf } from "../../src/drill/calibrate.js";
-import { calibratedText } from "../../src/drill/calibrated-file.js";
-import type { ComparedStage } from "../../src/drill/compare.js";
-import { mayHaveWaited } from "../../src/drill/dependencies.js";
-import type { PodChange, PodHistory, PodLoss } from "../../src/drill/pod-histories.js";
-import type { Stage } from "../../src/drill/stages.js";
-import type { Scenario } from "../../src/scenario/schema/scenario.js";
-import { constant, DB, modelWith, type Partly, partly, seconds, WEB } from "../hand-made.js";
-import { expecting, moment, OUTAGE, PLANNED, stage, took, unobserved } from "./hand-made-stages.js";
+import { SECOND } from "../../src/base/units/time.ts";
+import { type Calibration, type CalibrationSources, calibrationsOf } from "../../src/drill/calibrate.ts";
+import { calibratedText } from "../../src/drill/calibrated-file.ts";
+import type { ComparedStage } from "../../src/drill/compare.ts";
+import { mayHaveWaited } from "../../src/drill/dependencies.ts";
+import type { PodChange, PodHistory, PodLoss } from "../../src/drill/pod-histories.ts";
+import type { Stage } from "../../src/drill/stages.ts";
+import type { Scenario } from "../../src/scenario/schema/scenario.ts";
+import { constant, DB, modelWith, type Partly, partly, seconds, WEB } from "../hand-made.ts";
+import { expecting, moment, OUTAGE, PLANNED, stage, took, unobserved } from "./hand-made-stages.ts";
 
 const fixed = (time: number) => constant(seconds(time));
 const START = { sandboxUs: fixed(1), imagePullUs: fixed(2), containerUs: fixed(3), readinessUs: fixed(4) };

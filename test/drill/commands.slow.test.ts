@@ -5,17 +5,17 @@
 import { type ChildProcess, execFile, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { HOUR, SECOND } from "../../src/base/units/time.js";
-import { command } from "../../src/report/drill/commands.js";
-import { Workspace } from "../app/cli/harness.js";
+import { HOUR, SECOND } from "../../src/base/units/time.ts";
+import { command } from "../../src/report/drill/commands.ts";
+import { Workspace } from "../app/cli/harness.ts";
 import {
   type ApiServer,
   hasApiServer,
   isOnPath,
   START_TIMEOUT_MS,
   startApiServer,
-} from "../real-api-server.js";
-import { commandsIn, TESTED_COMMANDS } from "./tested-commands.js";
+} from "../real-api-server.ts";
+import { commandsIn, TESTED_COMMANDS } from "./tested-commands.ts";
 
 const hasNamespaces =
   ["nft", "ip", "nsenter"].every(isOnPath) &&

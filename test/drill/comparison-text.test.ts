@@ -1,15 +1,15 @@
 /** Puts hand-made comparisons into words. Times are in seconds. */
 import { describe, expect, it } from "vitest";
-import type { ComparedStage } from "../../src/drill/compare.js";
-import type { Total } from "../../src/drill/objectives.js";
-import type { Stage } from "../../src/drill/stages.js";
-import type { DrillComparison, Prediction } from "../../src/drill/types.js";
-import { modelMissSentences, stagesTable, verdictSentences } from "../../src/report/drill/comparison.js";
-import { comparisonLines } from "../../src/report/terminal/drill.js";
-import { SCREEN_LINES } from "../../src/report/terminal/screen.js";
-import { DB, partly, SERVICE, seconds, WEB } from "../hand-made.js";
-import { inputOf, RTO, runOf } from "../report/hand-made-runs.js";
-import { expecting, OUTAGE, PLANNED, stage, took, unobserved } from "./hand-made-stages.js";
+import type { ComparedStage } from "../../src/drill/compare.ts";
+import type { Total } from "../../src/drill/objectives.ts";
+import type { Stage } from "../../src/drill/stages.ts";
+import type { DrillComparison, Prediction } from "../../src/drill/types.ts";
+import { modelMissSentences, stagesTable, verdictSentences } from "../../src/report/drill/comparison.ts";
+import { comparisonLines } from "../../src/report/terminal/drill.ts";
+import { SCREEN_LINES } from "../../src/report/terminal/screen.ts";
+import { DB, partly, SERVICE, seconds, WEB } from "../hand-made.ts";
+import { inputOf, RTO, runOf } from "../report/hand-made-runs.ts";
+import { expecting, OUTAGE, PLANNED, stage, took, unobserved } from "./hand-made-stages.ts";
 
 const RECOVERY = stage("recovery", SERVICE, 50);
 const API = stage("recovery", "service/shop/api");

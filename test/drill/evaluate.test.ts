@@ -1,15 +1,15 @@
 /** Evaluates records against a cluster of three nodes and one pod. Times are seconds from the beginning. */
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../src/base/units/time.js";
-import { calibratedText } from "../../src/drill/calibrated-file.js";
-import { differences } from "../../src/drill/compare.js";
-import { evaluateDrill } from "../../src/drill/evaluate.js";
-import { instantText } from "../../src/drill/evidence/read.js";
-import { openRecords, type RecordOptions } from "../../src/drill/records.js";
-import type { DrillComparison } from "../../src/drill/types.js";
-import { compileAndValidate, openScenario } from "../../src/experiments/input/open-scenario.js";
-import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
-import { nodePool, serviceOf, workloadOf } from "../small-scenario.js";
+import { SECOND } from "../../src/base/units/time.ts";
+import { calibratedText } from "../../src/drill/calibrated-file.ts";
+import { differences } from "../../src/drill/compare.ts";
+import { evaluateDrill } from "../../src/drill/evaluate.ts";
+import { instantText } from "../../src/drill/evidence/read.ts";
+import { openRecords, type RecordOptions } from "../../src/drill/records.ts";
+import type { DrillComparison } from "../../src/drill/types.ts";
+import { compileAndValidate, openScenario } from "../../src/experiments/input/open-scenario.ts";
+import { NO_FILES, withTexts } from "../../src/kube/read/texts.ts";
+import { nodePool, serviceOf, workloadOf } from "../small-scenario.ts";
 
 const SCENARIO = JSON.stringify({
   apiVersion: "seatrial.dev/v1alpha1",

@@ -1,11 +1,11 @@
 /** Finds incidents in hand-made events. Times are seconds from the beginning. */
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../src/base/units/time.js";
-import { firstSignUs, incidentIn } from "../../src/drill/evidence/incident.js";
-import { checkSameCluster, type KnownCluster } from "../../src/drill/evidence/known-cluster.js";
-import { instantText, readEvents } from "../../src/drill/evidence/read.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
+import { SECOND } from "../../src/base/units/time.ts";
+import { firstSignUs, incidentIn } from "../../src/drill/evidence/incident.ts";
+import { checkSameCluster, type KnownCluster } from "../../src/drill/evidence/known-cluster.ts";
+import { instantText, readEvents } from "../../src/drill/evidence/read.ts";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
+import { NO_FILES, withTexts } from "../../src/kube/read/texts.ts";
 
 const BEGAN_US = 1_800_000_000 * SECOND;
 const KNOWN: KnownCluster = {

@@ -1,7 +1,7 @@
 /** Chooses what a drill rehearses, and reduces the model to it. */
 import { expect, it } from "vitest";
-import type { Incident } from "../../src/drill/evidence/incident.js";
-import { exerciseFor } from "../../src/drill/evidence/replay.js";
+import type { Incident } from "../../src/drill/evidence/incident.ts";
+import { exerciseFor } from "../../src/drill/evidence/replay.ts";
 import {
   chooseExercise,
   classified,
@@ -9,10 +9,10 @@ import {
   ownExercises,
   repairedAfter,
   sequenceOf,
-} from "../../src/outages/exercises.js";
-import { constant, partly, seconds } from "../hand-made.js";
-import { app, company } from "../outages/company.js";
-import { moment } from "./hand-made-stages.js";
+} from "../../src/outages/exercises.ts";
+import { constant, partly, seconds } from "../hand-made.ts";
+import { app, company } from "../outages/company.ts";
+import { moment } from "./hand-made-stages.ts";
 
 const lost = (name: string, centre: string, fields: object) => ({
   name,

@@ -1,11 +1,11 @@
 /** Reduces hand-made runs to stages. The drill begins at 100s of each run. */
 import { describe, expect, it } from "vitest";
-import type { EventRow, Replication } from "../../src/base/metrics/replication.js";
-import type { RunbookStep } from "../../src/base/metrics/runbooks.js";
-import { SECOND } from "../../src/base/units/time.js";
-import type { Model } from "../../src/cluster/model/model.js";
-import { estimateOf, expectationOf } from "../../src/drill/expected.js";
-import type { Exercise } from "../../src/outages/exercises.js";
+import type { EventRow, Replication } from "../../src/base/metrics/replication.ts";
+import type { RunbookStep } from "../../src/base/metrics/runbooks.ts";
+import { SECOND } from "../../src/base/units/time.ts";
+import type { Model } from "../../src/cluster/model/model.ts";
+import { estimateOf, expectationOf } from "../../src/drill/expected.ts";
+import type { Exercise } from "../../src/outages/exercises.ts";
 import {
   causeRow,
   conditionRow,
@@ -22,8 +22,8 @@ import {
   stagesAt,
   trialFacts,
   WEB,
-} from "../hand-made.js";
-import { OUTAGE, PLANNED } from "./hand-made-stages.js";
+} from "../hand-made.ts";
+import { OUTAGE, PLANNED } from "./hand-made-stages.ts";
 
 type Run = Partly<Replication>;
 

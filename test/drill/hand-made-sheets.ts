@@ -1,13 +1,13 @@
 /** Writes sheets for hand-made stages. */
-import type { ActorStep } from "../../src/cluster/model/manual-actions.js";
-import type { Model } from "../../src/cluster/model/model.js";
-import type { Stage } from "../../src/drill/stages.js";
-import type { Prediction } from "../../src/drill/types.js";
-import { withPlannedUndo } from "../../src/drill/undo.js";
-import { type Sheet, sheetOf } from "../../src/report/drill/sheet.js";
-import { modelWith, type Partly } from "../hand-made.js";
-import { inputOf, runOf } from "../report/hand-made-runs.js";
-import { expecting, OUTAGE, stage } from "./hand-made-stages.js";
+import type { ActorStep } from "../../src/cluster/model/manual-actions.ts";
+import type { Model } from "../../src/cluster/model/model.ts";
+import type { Stage } from "../../src/drill/stages.ts";
+import type { Prediction } from "../../src/drill/types.ts";
+import { withPlannedUndo } from "../../src/drill/undo.ts";
+import { type Sheet, sheetOf } from "../../src/report/drill/sheet.ts";
+import { modelWith, type Partly } from "../hand-made.ts";
+import { inputOf, runOf } from "../report/hand-made-runs.ts";
+import { expecting, OUTAGE, stage } from "./hand-made-stages.ts";
 
 export const NODES = [
   { kind: "node", node: 0 },

@@ -1,9 +1,9 @@
 /** Hand-made stages of a drill. All times are given in seconds. */
-import type { ComparedStage } from "../../src/drill/compare.js";
-import { type Expectation, spreadOf } from "../../src/drill/expected.js";
-import { BEGIN, type Stage, type StageKind, stageId } from "../../src/drill/stages.js";
-import type { Exercise } from "../../src/outages/exercises.js";
-import { failureModel, seconds } from "../hand-made.js";
+import type { ComparedStage } from "../../src/drill/compare.ts";
+import { type Expectation, spreadOf } from "../../src/drill/expected.ts";
+import { BEGIN, type Stage, type StageKind, stageId } from "../../src/drill/stages.ts";
+import type { Exercise } from "../../src/outages/exercises.ts";
+import { failureModel, seconds } from "../hand-made.ts";
 
 /** Centre a loses power at 100s. */
 export const OUTAGE: Exercise = {

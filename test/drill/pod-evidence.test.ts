@@ -1,24 +1,24 @@
 /** From the files of a cluster to the stages of its pods. Times are seconds from the beginning. */
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../src/base/units/time.js";
-import { compareStages } from "../../src/drill/compare.js";
-import { knownCluster, reportingGaps } from "../../src/drill/evidence/known-cluster.js";
-import { AT_SNAPSHOT, instantText, readEvents, readLaterSnapshot } from "../../src/drill/evidence/read.js";
-import { timesWithoutPods, totalsOf } from "../../src/drill/objectives.js";
+import { SECOND } from "../../src/base/units/time.ts";
+import { compareStages } from "../../src/drill/compare.ts";
+import { knownCluster, reportingGaps } from "../../src/drill/evidence/known-cluster.ts";
+import { AT_SNAPSHOT, instantText, readEvents, readLaterSnapshot } from "../../src/drill/evidence/read.ts";
+import { timesWithoutPods, totalsOf } from "../../src/drill/objectives.ts";
 import {
   type AffectedNode,
   clusterStages,
   type PodChange,
   podHistories,
   podLosses,
-} from "../../src/drill/pod-histories.js";
-import type { Observation, Stage } from "../../src/drill/stages.js";
-import { Problems } from "../../src/kube/read/problems.js";
-import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
-import { modelWith, SERVICE, seconds } from "../hand-made.js";
-import { company } from "../outages/company.js";
-import { node, pod, workload } from "../scenario/init/fixtures.js";
-import { expecting, moment, stage } from "./hand-made-stages.js";
+} from "../../src/drill/pod-histories.ts";
+import type { Observation, Stage } from "../../src/drill/stages.ts";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { NO_FILES, withTexts } from "../../src/kube/read/texts.ts";
+import { modelWith, SERVICE, seconds } from "../hand-made.ts";
+import { company } from "../outages/company.ts";
+import { node, pod, workload } from "../scenario/init/fixtures.ts";
+import { expecting, moment, stage } from "./hand-made-stages.ts";
 
 describe("the files of a cluster", () => {
   const at = (time: number): string => instantText(seconds(time));

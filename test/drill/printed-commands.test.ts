@@ -1,19 +1,19 @@
 /** A sheet prints only the commands that commands.slow.test.ts runs against the real programs. */
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { FAILURE_KIND_NAMES } from "../../src/base/failures/failure-kinds.js";
-import type { FailureTarget } from "../../src/base/failures/targets.js";
-import { DATA_STEPS } from "../../src/cluster/applications/rules/model.js";
-import type { FailureModel } from "../../src/cluster/model/failures.js";
-import type { ActorStep, AwaitedState } from "../../src/cluster/model/manual-actions.js";
-import type { StageKind } from "../../src/drill/stages.js";
-import { type Sheet, sheetTable } from "../../src/report/drill/sheet.js";
-import { sheetHtml } from "../../src/report/drill/sheet-html.js";
-import { BUILT_IN_PROFILES } from "../../src/scenario/applications/registry.js";
-import { DB, type Partly, partly, WEB } from "../hand-made.js";
-import { NODES, sheet, sheetOfSteps } from "./hand-made-sheets.js";
-import { expecting, OUTAGE, stage } from "./hand-made-stages.js";
-import { commandsIn, TESTED_COMMANDS } from "./tested-commands.js";
+import { FAILURE_KIND_NAMES } from "../../src/base/failures/failure-kinds.ts";
+import type { FailureTarget } from "../../src/base/failures/targets.ts";
+import { DATA_STEPS } from "../../src/cluster/applications/rules/model.ts";
+import type { FailureModel } from "../../src/cluster/model/failures.ts";
+import type { ActorStep, AwaitedState } from "../../src/cluster/model/manual-actions.ts";
+import type { StageKind } from "../../src/drill/stages.ts";
+import { type Sheet, sheetTable } from "../../src/report/drill/sheet.ts";
+import { sheetHtml } from "../../src/report/drill/sheet-html.ts";
+import { BUILT_IN_PROFILES } from "../../src/scenario/applications/registry.ts";
+import { DB, type Partly, partly, WEB } from "../hand-made.ts";
+import { NODES, sheet, sheetOfSteps } from "./hand-made-sheets.ts";
+import { expecting, OUTAGE, stage } from "./hand-made-stages.ts";
+import { commandsIn, TESTED_COMMANDS } from "./tested-commands.ts";
 
 /** The types make each table complete, so a new kind cannot be left out. */
 function keysOf<Key extends string>(table: Record<Key, 0>): Key[] {

@@ -1,20 +1,20 @@
 /** Writes the sheet for hand-made stages. Times are in seconds. */
 import { describe, expect, it } from "vitest";
-import type { ConditionRow } from "../../src/base/metrics/conditions.js";
-import type { FailureModel } from "../../src/cluster/model/failures.js";
-import type { ActorStep } from "../../src/cluster/model/manual-actions.js";
-import { sheetStages } from "../../src/drill/sheet-stages.js";
-import type { Stage } from "../../src/drill/stages.js";
-import { procedureLink } from "../../src/report/drill/links.js";
-import { sheetTable, timeText } from "../../src/report/drill/sheet.js";
-import { sheetHtml } from "../../src/report/drill/sheet-html.js";
-import { sheetLines } from "../../src/report/terminal/drill.js";
-import { scenarioText } from "../cluster/applications/harness.js";
-import { compiledOf } from "../cluster/scenarios.js";
-import { DB, failureModel, type Partly, partly, SERVICE, seconds, WEB } from "../hand-made.js";
-import { inputOf, runOf } from "../report/hand-made-runs.js";
-import { NODES, sheet, sheetOfSteps, withRunbook } from "./hand-made-sheets.js";
-import { expecting, OUTAGE, PLANNED, stage } from "./hand-made-stages.js";
+import type { ConditionRow } from "../../src/base/metrics/conditions.ts";
+import type { FailureModel } from "../../src/cluster/model/failures.ts";
+import type { ActorStep } from "../../src/cluster/model/manual-actions.ts";
+import { sheetStages } from "../../src/drill/sheet-stages.ts";
+import type { Stage } from "../../src/drill/stages.ts";
+import { procedureLink } from "../../src/report/drill/links.ts";
+import { sheetTable, timeText } from "../../src/report/drill/sheet.ts";
+import { sheetHtml } from "../../src/report/drill/sheet-html.ts";
+import { sheetLines } from "../../src/report/terminal/drill.ts";
+import { scenarioText } from "../cluster/applications/harness.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
+import { DB, failureModel, type Partly, partly, SERVICE, seconds, WEB } from "../hand-made.ts";
+import { inputOf, runOf } from "../report/hand-made-runs.ts";
+import { NODES, sheet, sheetOfSteps, withRunbook } from "./hand-made-sheets.ts";
+import { expecting, OUTAGE, PLANNED, stage } from "./hand-made-stages.ts";
 
 const rtoOf = (atMost: number) => ({ objectives: [{ metric: "rto", of: "*", atMost }] });
 /** The subjects and durations that a sentence names. */

@@ -1,8 +1,8 @@
 /** Holds a drill in one small scenario, and compares its sheet with another. */
 import { parse } from "csv-parse/sync";
 import { stringify } from "csv-stringify/sync";
-import type { Workspace } from "../app/cli/harness.js";
-import { nodePool, serviceOf, workloadOf, writeScenario } from "../small-scenario.js";
+import type { Workspace } from "../app/cli/harness.ts";
+import { nodePool, serviceOf, workloadOf, writeScenario } from "../small-scenario.ts";
 
 /** In seconds, by the name of the field. */
 export const INPUTS = {

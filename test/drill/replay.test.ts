@@ -1,13 +1,13 @@
 import { expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { SECOND } from "../../src/base/units/time.js";
-import type { Incident } from "../../src/drill/evidence/incident.js";
-import { exerciseFor, withObservedEnd } from "../../src/drill/evidence/replay.js";
-import { mean } from "../../src/engine/variates.js";
-import { fileSource } from "../../src/kube/read/files.js";
-import { modelFor } from "../../src/outages/exercises.js";
-import { loadScenario } from "../../src/scenario/compile/compile.js";
-import { ROOT } from "../docs/pages.js";
+import { present } from "../../src/base/assert.ts";
+import { SECOND } from "../../src/base/units/time.ts";
+import type { Incident } from "../../src/drill/evidence/incident.ts";
+import { exerciseFor, withObservedEnd } from "../../src/drill/evidence/replay.ts";
+import { mean } from "../../src/engine/variates.ts";
+import { fileSource } from "../../src/kube/read/files.ts";
+import { modelFor } from "../../src/outages/exercises.ts";
+import { loadScenario } from "../../src/scenario/compile/compile.ts";
+import { ROOT } from "../docs/pages.ts";
 
 const { model } = present(
   loadScenario("docs/examples/disaster.yaml", fileSource(ROOT)).compiled,

@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { Workspace } from "../app/cli/harness.js";
-import { compared, rehearsed, type SheetRow } from "./rehearsal.js";
-import { commandsIn } from "./tested-commands.js";
+import { Workspace } from "../app/cli/harness.ts";
+import { compared, rehearsed, type SheetRow } from "./rehearsal.ts";
+import { commandsIn } from "./tested-commands.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

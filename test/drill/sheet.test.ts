@@ -1,13 +1,13 @@
 /** Reads, compares and judges filled-in sheets against a hand-made run. */
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../src/base/units/time.js";
-import { compareStages, differences } from "../../src/drill/compare.js";
-import { readSheet, sheetObservations } from "../../src/drill/measured.js";
-import { judgeDrill, measuredVerdicts, objectivesOf, totalsOf } from "../../src/drill/objectives.js";
-import type { Stage } from "../../src/drill/stages.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
-import { unboundedWritesSentences } from "../../src/report/drill/comparison.js";
+import { SECOND } from "../../src/base/units/time.ts";
+import { compareStages, differences } from "../../src/drill/compare.ts";
+import { readSheet, sheetObservations } from "../../src/drill/measured.ts";
+import { judgeDrill, measuredVerdicts, objectivesOf, totalsOf } from "../../src/drill/objectives.ts";
+import type { Stage } from "../../src/drill/stages.ts";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
+import { NO_FILES, withTexts } from "../../src/kube/read/texts.ts";
+import { unboundedWritesSentences } from "../../src/report/drill/comparison.ts";
 
 const STAGES: Stage[] = [
   { id: "decide", kind: "decision", of: "dr", text: "to decide", after: "begin", atUs: 600 * SECOND },

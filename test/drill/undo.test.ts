@@ -1,11 +1,11 @@
 /** Compares and judges drills that were undone. Times are in seconds. */
 import { describe, expect, it } from "vitest";
-import { compareStages } from "../../src/drill/compare.js";
-import { totalsOf } from "../../src/drill/objectives.js";
-import type { Observation, Stage } from "../../src/drill/stages.js";
-import { comparedUntil, overdueUs, undoOf } from "../../src/drill/undo.js";
-import { DB, SERVICE, seconds } from "../hand-made.js";
-import { expecting, stage } from "./hand-made-stages.js";
+import { compareStages } from "../../src/drill/compare.ts";
+import { totalsOf } from "../../src/drill/objectives.ts";
+import type { Observation, Stage } from "../../src/drill/stages.ts";
+import { comparedUntil, overdueUs, undoOf } from "../../src/drill/undo.ts";
+import { DB, SERVICE, seconds } from "../hand-made.ts";
+import { expecting, stage } from "./hand-made-stages.ts";
 
 const REPAIR = stage("repair", "", 600);
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { resultOf, specOf } from "../assessment/challenge/support.js";
-import { serviceOf, workloadOf } from "../small-scenario.js";
+import { resultOf, specOf } from "../assessment/challenge/support.ts";
+import { serviceOf, workloadOf } from "../small-scenario.ts";
 
 it.each([
   [false, "pass"],

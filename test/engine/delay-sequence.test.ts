@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { DelaySequence } from "../../src/engine/delay-sequence.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { quantile, type Variate } from "../../src/engine/variates.js";
+import { DelaySequence } from "../../src/engine/delay-sequence.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { quantile, type Variate } from "../../src/engine/variates.ts";
 
 const VARIATES: readonly Variate[] = [
   { kind: "logNormal", mu: 7, sigma: 0.5 },

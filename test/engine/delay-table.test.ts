@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { DelayTable } from "../../src/engine/delay-table.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { sampleDelayUs, type Variate } from "../../src/engine/variates.js";
+import { DelayTable } from "../../src/engine/delay-table.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { sampleDelayUs, type Variate } from "../../src/engine/variates.ts";
 
 const VARIATES: readonly Variate[] = [
   ...[0.4, 2.5, 250, 15_000, 3e6, 1e13].flatMap((median) =>

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { RunDigest } from "../../src/engine/digest.js";
-import { SlotTable } from "../../src/engine/slots.js";
+import { RunDigest } from "../../src/engine/digest.ts";
+import { SlotTable } from "../../src/engine/slots.ts";
 
 const PINNED_EMPTY = "41fe70851ae4b3e5";
 const PINNED_MIXED = "abca85489982c3b0";

@@ -1,7 +1,7 @@
 import { deepEqual } from "node:assert/strict";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { EventList, type PoppedEvent } from "../../src/engine/event-list.js";
+import { EventList, type PoppedEvent } from "../../src/engine/event-list.ts";
 
 /** A reference implementation that keeps the events in a sorted array. */
 class SortedList {

@@ -1,12 +1,12 @@
 /** Tests the parts of the event loop that fast paths use: nested simulations, idle periods, progress and paused processes. */
 import { describe, expect, it } from "vitest";
-import { Inbox } from "../../src/engine/paused-process.js";
+import { Inbox } from "../../src/engine/paused-process.ts";
 import {
   LivelockError,
   Simulation,
   type SimulationLimits,
   StepLimitError,
-} from "../../src/engine/simulation.js";
+} from "../../src/engine/simulation.ts";
 
 /** Schedules an event at each time, and at each time of `nested` in a nested simulation. */
 function simulationOf(times: readonly number[], nested: number[] = [], limits: SimulationLimits = {}) {

@@ -1,7 +1,7 @@
 import { equal } from "node:assert/strict";
 import { expect, it } from "vitest";
-import { IdMap } from "../../src/engine/id-map.js";
-import { RandomStreams } from "../../src/engine/random.js";
+import { IdMap } from "../../src/engine/id-map.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
 
 it("IdMap behaves like a Map", () => {
   const random = new RandomStreams("ids").stream("steps");

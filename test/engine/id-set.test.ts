@@ -1,7 +1,7 @@
 import { equal } from "node:assert/strict";
 import { expect, it } from "vitest";
-import { IdSet } from "../../src/engine/id-set.js";
-import { RandomStreams } from "../../src/engine/random.js";
+import { IdSet } from "../../src/engine/id-set.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
 
 it("IdSet behaves like a Set", () => {
   const random = new RandomStreams("ids").stream("steps");

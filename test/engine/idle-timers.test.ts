@@ -1,7 +1,7 @@
 /** Differential tests of idle fast-forward for periodic timers. All times are small integers, so ties are frequent. */
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../src/engine/random.js";
-import { Simulation, type SimulationLimits, StepLimitError } from "../../src/engine/simulation.js";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { Simulation, type SimulationLimits, StepLimitError } from "../../src/engine/simulation.ts";
 
 const TIMERS = 5;
 const END_US = 2_000;

@@ -1,13 +1,13 @@
 /** Compares the distributions with values from closed formulas and from published tables. */
 import { describe, expect, it } from "vitest";
-import { entityNumber } from "../../src/engine/random.js";
+import { entityNumber } from "../../src/engine/random.ts";
 import {
   incompleteBeta,
   incompleteGamma,
   inverseLowerGamma,
   logGamma,
   normalQuantile,
-} from "../../src/engine/special-functions.js";
+} from "../../src/engine/special-functions.ts";
 import {
   logNormalOf,
   mean,
@@ -17,7 +17,7 @@ import {
   upperBound,
   type Variate,
   variance,
-} from "../../src/engine/variates.js";
+} from "../../src/engine/variates.ts";
 
 describe("a distribution", () => {
   it.each<[Variate, number, number, number]>([

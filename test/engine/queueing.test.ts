@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../src/engine/random.js";
-import { Simulation } from "../../src/engine/simulation.js";
-import { quantile, type Variate } from "../../src/engine/variates.js";
-import { gateOrNightly } from "../base/sample-size.js";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { Simulation } from "../../src/engine/simulation.ts";
+import { quantile, type Variate } from "../../src/engine/variates.ts";
+import { gateOrNightly } from "../base/sample-size.ts";
 
 const SECOND = 1_000_000;
 

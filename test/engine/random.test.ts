@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { CounterBasedStream, RandomStreams } from "../../src/engine/random.js";
-import { inverseLowerGamma } from "../../src/engine/special-functions.js";
-import { gateOrNightly } from "../base/sample-size.js";
+import { CounterBasedStream, RandomStreams } from "../../src/engine/random.ts";
+import { inverseLowerGamma } from "../../src/engine/special-functions.ts";
+import { gateOrNightly } from "../base/sample-size.ts";
 
 const SAMPLES = 20_000;
 const ADDRESSES = gateOrNightly(1, 10);

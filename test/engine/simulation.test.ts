@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { AssertionError } from "../../src/base/assert.js";
-import { eventKinds, LivelockError, Simulation, StepLimitError } from "../../src/engine/simulation.js";
+import { AssertionError } from "../../src/base/assert.ts";
+import { eventKinds, LivelockError, Simulation, StepLimitError } from "../../src/engine/simulation.ts";
 
 const KINDS = ["tick", "bell"] as const;
 type Kind = (typeof KINDS)[number];

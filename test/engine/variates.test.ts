@@ -1,14 +1,14 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { RunDigest } from "../../src/engine/digest.js";
-import { RandomStreams } from "../../src/engine/random.js";
+import { RunDigest } from "../../src/engine/digest.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
 import {
   incompleteBeta,
   incompleteGamma,
   inverseLowerGamma,
   logGamma,
   normalQuantile,
-} from "../../src/engine/special-functions.js";
+} from "../../src/engine/special-functions.ts";
 import {
   logNormalOf,
   mean,
@@ -16,8 +16,8 @@ import {
   upperBound,
   type Variate,
   variance,
-} from "../../src/engine/variates.js";
-import { gateOrNightly } from "../base/sample-size.js";
+} from "../../src/engine/variates.ts";
+import { gateOrNightly } from "../base/sample-size.ts";
 
 /** Each row holds a distribution, its exact mean and its exact variance. */
 const TABLE: readonly (readonly [Variate, number, number])[] = [

@@ -1,10 +1,10 @@
 /** The result of running a bare Raft group, whose members run only the Raft algorithm and no etcd server. */
 
-import type { Micros } from "../../src/base/units/time.js";
-import type { Variate } from "../../src/base/units/variate.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { BareGroup } from "../../tools/bare-raft/group.js";
-import type { BareGroupModel } from "../../tools/bare-raft/model.js";
+import type { Micros } from "../../src/base/units/time.ts";
+import type { Variate } from "../../src/base/units/variate.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { BareGroup } from "../../tools/bare-raft/group.ts";
+import type { BareGroupModel } from "../../tools/bare-raft/model.ts";
 
 export interface BareRun {
   readonly group: BareGroup;

@@ -1,12 +1,12 @@
 /** All delays are constant, so computed commits must have exactly the times that Raft's messages give. */
 import { range } from "d3-array";
 import { describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import type { Micros } from "../../src/base/units/time.js";
-import { ComputedCommits } from "../../src/etcd/computed-commits.js";
-import type { EtcdModel } from "../../src/etcd/model.js";
-import { steadyQuorumOf } from "../../src/etcd/steady-quorum.js";
-import { constant, MS, modelOf, S, TestGroup } from "./groups.js";
+import { present } from "../../src/base/assert.ts";
+import type { Micros } from "../../src/base/units/time.ts";
+import { ComputedCommits } from "../../src/etcd/computed-commits.ts";
+import type { EtcdModel } from "../../src/etcd/model.ts";
+import { steadyQuorumOf } from "../../src/etcd/steady-quorum.ts";
+import { constant, MS, modelOf, S, TestGroup } from "./groups.ts";
 
 /** A settled group whose leader is member 0. Times count from a point between two heartbeats. */
 class Writes {

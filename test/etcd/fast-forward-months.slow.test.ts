@@ -3,12 +3,12 @@
  * runs a month, the nightly run three months, and bench/idle.ts a whole year.
  */
 import { expect, it } from "vitest";
-import { HOUR, MINUTE, type Micros, SECOND } from "../../src/base/units/time.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { BareGroup } from "../../tools/bare-raft/group.js";
-import type { BareFault, BareGroupModel, BareOutcome } from "../../tools/bare-raft/model.js";
-import { gateOrNightly } from "../base/sample-size.js";
-import { paths } from "./bare-run.js";
+import { HOUR, MINUTE, type Micros, SECOND } from "../../src/base/units/time.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { BareGroup } from "../../tools/bare-raft/group.ts";
+import type { BareFault, BareGroupModel, BareOutcome } from "../../tools/bare-raft/model.ts";
+import { gateOrNightly } from "../base/sample-size.ts";
+import { paths } from "./bare-run.ts";
 
 const DAYS = gateOrNightly(30, 91);
 

@@ -3,14 +3,14 @@
  * rounds of an idle cluster.
  */
 import { expect, it } from "vitest";
-import { MILLISECOND, SECOND } from "../../src/base/units/time.js";
-import type { Variate } from "../../src/base/units/variate.js";
-import { type RandomStream, RandomStreams } from "../../src/engine/random.js";
-import { SequentialWriter } from "../../src/etcd/clients/workloads.js";
-import { MEASURED_COSTS } from "../../src/etcd/defaults.js";
-import { ETCD_MODEL_DEFAULTS, type EtcdModel } from "../../src/etcd/model.js";
-import { EtcdSimulation } from "../../src/etcd/simulation.js";
-import { gateOrNightly } from "../base/sample-size.js";
+import { MILLISECOND, SECOND } from "../../src/base/units/time.ts";
+import type { Variate } from "../../src/base/units/variate.ts";
+import { type RandomStream, RandomStreams } from "../../src/engine/random.ts";
+import { SequentialWriter } from "../../src/etcd/clients/workloads.ts";
+import { MEASURED_COSTS } from "../../src/etcd/defaults.ts";
+import { ETCD_MODEL_DEFAULTS, type EtcdModel } from "../../src/etcd/model.ts";
+import { EtcdSimulation } from "../../src/etcd/simulation.ts";
+import { gateOrNightly } from "../base/sample-size.ts";
 
 const END = 150 * SECOND;
 

@@ -3,10 +3,10 @@
  * are reproducible.
  */
 import { describe, expect, it } from "vitest";
-import { RunDigest } from "../../src/engine/digest.js";
-import type { EtcdObserver } from "../../src/etcd/group-types.js";
-import type { EtcdModel } from "../../src/etcd/model.js";
-import { MS, modelOf, type PendingCall, S, TestGroup } from "./groups.js";
+import { RunDigest } from "../../src/engine/digest.ts";
+import type { EtcdObserver } from "../../src/etcd/group-types.ts";
+import type { EtcdModel } from "../../src/etcd/model.ts";
+import { MS, modelOf, type PendingCall, S, TestGroup } from "./groups.ts";
 
 interface Change {
   readonly atUs: number;

@@ -3,13 +3,13 @@
  * calculated exactly.
  */
 
-import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.js";
-import type { Variate } from "../../src/base/units/variate.js";
-import type { CallResult, ClientHost } from "../../src/etcd/clients/client.js";
-import type { EtcdObserver } from "../../src/etcd/group-types.js";
-import { ETCD_MODEL_DEFAULTS, type EtcdModel, type MemberNumber } from "../../src/etcd/model.js";
-import type { Request, Response, ResponseBody } from "../../src/etcd/requests.js";
-import { EtcdSimulation } from "../../src/etcd/simulation.js";
+import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.ts";
+import type { Variate } from "../../src/base/units/variate.ts";
+import type { CallResult, ClientHost } from "../../src/etcd/clients/client.ts";
+import type { EtcdObserver } from "../../src/etcd/group-types.ts";
+import { ETCD_MODEL_DEFAULTS, type EtcdModel, type MemberNumber } from "../../src/etcd/model.ts";
+import type { Request, Response, ResponseBody } from "../../src/etcd/requests.ts";
+import { EtcdSimulation } from "../../src/etcd/simulation.ts";
 
 export const MS = MILLISECOND;
 export const S = SECOND;

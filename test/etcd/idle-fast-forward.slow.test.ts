@@ -4,11 +4,11 @@
  */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { MILLISECOND, SECOND } from "../../src/base/units/time.js";
-import type { Variate } from "../../src/base/units/variate.js";
-import type { BareClient, BareFault, BareGroupModel } from "../../tools/bare-raft/model.js";
-import { gateOrNightly } from "../base/sample-size.js";
-import { type BareRun, paths, runBareGroup } from "./bare-run.js";
+import { MILLISECOND, SECOND } from "../../src/base/units/time.ts";
+import type { Variate } from "../../src/base/units/variate.ts";
+import type { BareClient, BareFault, BareGroupModel } from "../../tools/bare-raft/model.ts";
+import { gateOrNightly } from "../base/sample-size.ts";
+import { type BareRun, paths, runBareGroup } from "./bare-run.ts";
 
 const TICK = 100 * MILLISECOND;
 const END = 40 * SECOND;

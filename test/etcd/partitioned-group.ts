@@ -1,9 +1,9 @@
 /** Runs five etcd members through a long failure, with or without idle fast-forward. */
-import { present } from "../../src/base/assert.js";
-import { type Micros, SECOND } from "../../src/base/units/time.js";
-import { MEASURED_COSTS } from "../../src/etcd/defaults.js";
-import { ETCD_MODEL_DEFAULTS, type EtcdModel, type PathModel } from "../../src/etcd/model.js";
-import { EtcdSimulation } from "../../src/etcd/simulation.js";
+import { present } from "../../src/base/assert.ts";
+import { type Micros, SECOND } from "../../src/base/units/time.ts";
+import { MEASURED_COSTS } from "../../src/etcd/defaults.ts";
+import { ETCD_MODEL_DEFAULTS, type EtcdModel, type PathModel } from "../../src/etcd/model.ts";
+import { EtcdSimulation } from "../../src/etcd/simulation.ts";
 
 /** Members are counted from the one that leads when the failure begins, which is 0. */
 export interface Failure {

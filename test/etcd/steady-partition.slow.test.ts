@@ -2,9 +2,9 @@
 
 import { range } from "d3-array";
 import { describe, expect, it } from "vitest";
-import { MILLISECOND, SECOND } from "../../src/base/units/time.js";
-import { gateOrNightly } from "../base/sample-size.js";
-import { FAILURES, type Outcome, runFailure, type Setup } from "./partitioned-group.js";
+import { MILLISECOND, SECOND } from "../../src/base/units/time.ts";
+import { gateOrNightly } from "../base/sample-size.ts";
+import { FAILURES, type Outcome, runFailure, type Setup } from "./partitioned-group.ts";
 
 function runBoth(setup: Omit<Setup, "skips">): { fast: Outcome; reference: Outcome } {
   const [fast, reference] = [runFailure({ ...setup, skips: true }), runFailure({ ...setup, skips: false })];

@@ -1,7 +1,7 @@
 /** Guards the gain of idle fast-forward during a partition. steady-partition.slow.test.ts compares more results. */
 import { describe, expect, it } from "vitest";
-import { HOUR, MILLISECOND, SECOND } from "../../src/base/units/time.js";
-import { FAILURES, type Failure, runFailure } from "./partitioned-group.js";
+import { HOUR, MILLISECOND, SECOND } from "../../src/base/units/time.ts";
+import { FAILURES, type Failure, runFailure } from "./partitioned-group.ts";
 
 const oneWayUs = { kind: "constant", value: 15 * MILLISECOND } as const;
 

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import type { Model } from "../../src/cluster/model/model.js";
-import { withMetricsBeforeFailure } from "../../src/experiments/runner/before-failure.js";
-import { constant, failureModel, modelWith, type Partly, partly, seconds } from "../hand-made.js";
+import type { Model } from "../../src/cluster/model/model.ts";
+import { withMetricsBeforeFailure } from "../../src/experiments/runner/before-failure.ts";
+import { constant, failureModel, modelWith, type Partly, partly, seconds } from "../hand-made.ts";
 
 const STREAM = { process: {}, startUs: 0, endUs: seconds(1000), classes: [{ durationUs: constant(1) }] };
 

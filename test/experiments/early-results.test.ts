@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { EarlyResults } from "../../src/experiments/execution/early-results.js";
+import { EarlyResults } from "../../src/experiments/execution/early-results.ts";
 
 function recorded() {
   const lines: string[] = [];

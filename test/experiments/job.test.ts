@@ -1,7 +1,7 @@
 /** test/app/cli/job.slow.test.ts runs the tasks of these jobs, and gives the manifests to a real API server. */
 import { afterAll, expect, it } from "vitest";
 import { parseAllDocuments } from "yaml";
-import { deployment, PLACEMENT, Workspace } from "../app/cli/harness.js";
+import { deployment, PLACEMENT, Workspace } from "../app/cli/harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

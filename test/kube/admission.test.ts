@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import type { Problem } from "../../src/base/problem.js";
-import type { KubernetesObject } from "../../src/kube/api/objects.js";
-import type { PodSpec } from "../../src/kube/api/pods.js";
-import { Problems } from "../../src/kube/read/problems.js";
-import { admitObjects, DEFAULT_ADMISSION } from "../../src/kube/rules/admission.js";
-import { isWorkload } from "../../src/kube/rules/workload-kinds.js";
-import { expectProblems, objectsOf } from "./helpers.js";
+import type { Problem } from "../../src/base/problem.ts";
+import type { KubernetesObject } from "../../src/kube/api/objects.ts";
+import type { PodSpec } from "../../src/kube/api/pods.ts";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { admitObjects, DEFAULT_ADMISSION } from "../../src/kube/rules/admission.ts";
+import { isWorkload } from "../../src/kube/rules/workload-kinds.ts";
+import { expectProblems, objectsOf } from "./helpers.ts";
 
 const CLASSES =
   "kind: PriorityClass\nmetadata: {name: high}\nvalue: 1000\n---\n" +

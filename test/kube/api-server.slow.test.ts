@@ -8,17 +8,17 @@
  */
 import { writeFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { formatQuantity } from "../../src/base/units/quantity.js";
-import type { Container } from "../../src/kube/api/containers.js";
-import type { ResourceList } from "../../src/kube/api/metadata.js";
-import { readManifests } from "../../src/kube/read/manifests.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { readYaml } from "../../src/kube/read/yaml-reader.js";
-import { admitObjects, DEFAULT_ADMISSION } from "../../src/kube/rules/admission.js";
-import { LimitRanges } from "../../src/kube/rules/limit-ranges.js";
-import { Quotas } from "../../src/kube/rules/quotas.js";
-import { type ApiCase, fileOf, readCases, withAnswers } from "./api-server/cases.js";
-import { createPods, submitDryRun } from "./api-server/client.js";
+import { formatQuantity } from "../../src/base/units/quantity.ts";
+import type { Container } from "../../src/kube/api/containers.ts";
+import type { ResourceList } from "../../src/kube/api/metadata.ts";
+import { readManifests } from "../../src/kube/read/manifests.ts";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
+import { readYaml } from "../../src/kube/read/yaml-reader.ts";
+import { admitObjects, DEFAULT_ADMISSION } from "../../src/kube/rules/admission.ts";
+import { LimitRanges } from "../../src/kube/rules/limit-ranges.ts";
+import { Quotas } from "../../src/kube/rules/quotas.ts";
+import { type ApiCase, fileOf, readCases, withAnswers } from "./api-server/cases.ts";
+import { createPods, submitDryRun } from "./api-server/client.ts";
 
 const server = process.env.SEATRIAL_API_SERVER;
 

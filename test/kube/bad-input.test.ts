@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { NO_CONFIG, readCheckConfig } from "../../src/check/config.js";
-import { readCheckInput } from "../../src/check/input.js";
-import { loadManifests } from "../../src/kube/read/manifests.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { readTasks, TASKS_HEADER } from "../../src/kube/traces/tasks.js";
-import { parseScenario } from "../../src/scenario/scenario.js";
-import { manifestOf } from "./api-server/cases.js";
-import { memorySource } from "./helpers.js";
+import { NO_CONFIG, readCheckConfig } from "../../src/check/config.ts";
+import { readCheckInput } from "../../src/check/input.ts";
+import { loadManifests } from "../../src/kube/read/manifests.ts";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
+import { readTasks, TASKS_HEADER } from "../../src/kube/traces/tasks.ts";
+import { parseScenario } from "../../src/scenario/scenario.ts";
+import { manifestOf } from "./api-server/cases.ts";
+import { memorySource } from "./helpers.ts";
 
 const POD = "spec.template.spec";
 const CONTAINER = `${POD}.containers.0`;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { Node } from "../../src/kube/api/nodes.js";
-import { detectControlPlane } from "../../src/kube/rules/control-plane-detection.js";
+import type { Node } from "../../src/kube/api/nodes.ts";
+import { detectControlPlane } from "../../src/kube/rules/control-plane-detection.ts";
 
 function node(name: string, labels: Record<string, string> = {}, more: Partial<Node> = {}): Node {
   const metadata = { name, namespace: "", labels } as Node["metadata"];

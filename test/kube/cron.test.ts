@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { parseCron } from "../../src/kube/read/cron.js";
-import { cronMinutes } from "../../src/kube/read/cron-times.js";
+import { parseCron } from "../../src/kube/read/cron.ts";
+import { cronMinutes } from "../../src/kube/read/cron-times.ts";
 
 const minuteOf = (text: string) => Date.parse(text) / 60_000;
 /** Returns the scheduled times between two dates, as strings. */

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import type { Problem } from "../../src/base/problem.js";
-import { readCsv } from "../../src/kube/read/csv.js";
-import { Problems } from "../../src/kube/read/problems.js";
-import { expectProblems } from "./helpers.js";
+import type { Problem } from "../../src/base/problem.ts";
+import { readCsv } from "../../src/kube/read/csv.ts";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { expectProblems } from "./helpers.ts";
 
 function read(text: string): { rows: unknown[][]; problems: readonly Problem[] } {
   const problems = new Problems();

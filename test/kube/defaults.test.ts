@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { parseQuantity, type Quantity } from "../../src/base/units/quantity.js";
-import { type Pod, podDeletionCost, preStopSeconds } from "../../src/kube/api/pods.js";
-import { expectProblems, objectOf, objectsOf, problemsIn } from "./helpers.js";
+import { parseQuantity, type Quantity } from "../../src/base/units/quantity.ts";
+import { type Pod, podDeletionCost, preStopSeconds } from "../../src/kube/api/pods.ts";
+import { expectProblems, objectOf, objectsOf, problemsIn } from "./helpers.ts";
 
 const TEMPLATE = "  template:\n    metadata: {labels: {app: a}}\n    spec: {containers: [{name: c}]}\n";
 const OWNER = `metadata: {name: a}\nspec:\n  selector: {matchLabels: {app: a}}\n${TEMPLATE}`;

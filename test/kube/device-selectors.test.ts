@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { fromWhole } from "../../src/base/units/quantity.js";
-import type { Device } from "../../src/kube/api/devices.js";
-import { DeviceSelectors, selectorProblem } from "../../src/kube/devices/selectors.js";
-import { parseSemver, type Semver } from "../../src/kube/devices/semver.js";
+import { fromWhole } from "../../src/base/units/quantity.ts";
+import type { Device } from "../../src/kube/api/devices.ts";
+import { DeviceSelectors, selectorProblem } from "../../src/kube/devices/selectors.ts";
+import { parseSemver, type Semver } from "../../src/kube/devices/semver.ts";
 
 const DEVICE: Device = {
   name: "gpu-0",

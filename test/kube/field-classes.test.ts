@@ -1,12 +1,12 @@
 /** No field that decides where pods run or which requests reach them may be ignored without a reason. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { qualifiesEveryVerdict } from "../../src/base/warnings.js";
-import { TYPES } from "../../src/kube/read/api-rules/types.js";
-import { readManifests } from "../../src/kube/read/manifests.js";
-import { Problems } from "../../src/kube/read/problems.js";
-import { readYaml } from "../../src/kube/read/yaml-reader.js";
-import { FIELD_CLASSES, type FieldClass } from "./field-classes.js";
+import { qualifiesEveryVerdict } from "../../src/base/warnings.ts";
+import { TYPES } from "../../src/kube/read/api-rules/types.ts";
+import { readManifests } from "../../src/kube/read/manifests.ts";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { readYaml } from "../../src/kube/read/yaml-reader.ts";
+import { FIELD_CLASSES, type FieldClass } from "./field-classes.ts";
 
 type ApiType = keyof typeof FIELD_CLASSES;
 

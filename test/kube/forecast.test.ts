@@ -1,8 +1,8 @@
 /** Tests the reader of load forecasts on files as spreadsheets save them. */
 import { describe, expect, it } from "vitest";
-import { monthText } from "../../src/base/units/calendar.js";
-import { readForecast } from "../../src/kube/read/forecast.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { monthText } from "../../src/base/units/calendar.ts";
+import { readForecast } from "../../src/kube/read/forecast.ts";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
 
 function read(text: string) {
   const problems = new Problems();

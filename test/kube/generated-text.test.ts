@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { Problems } from "../../src/kube/read/problems.js";
-import { readManifestYaml } from "../../src/kube/read/yaml-reader.js";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { readManifestYaml } from "../../src/kube/read/yaml-reader.ts";
 
 it.each([
   [["CustomResourceDefinition", "Deployment"], true],

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { HOUR, SECOND } from "../../src/base/units/time.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import type { PodTemplate } from "../../src/kube/api/pods.js";
-import { type ArrivalSpec, generateArrivals } from "../../src/kube/traces/generators.js";
-import { objectOf } from "./helpers.js";
+import { HOUR, SECOND } from "../../src/base/units/time.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import type { PodTemplate } from "../../src/kube/api/pods.ts";
+import { type ArrivalSpec, generateArrivals } from "../../src/kube/traces/generators.ts";
+import { objectOf } from "./helpers.ts";
 
 const { spec } = objectOf("Pod", "kind: Pod\nmetadata: {name: p}\nspec: {containers: [{name: c}]}\n");
 const template: PodTemplate = { labels: {}, annotations: {}, spec };

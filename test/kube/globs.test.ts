@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { expandPaths } from "../../src/kube/read/files.js";
-import { Problems } from "../../src/kube/read/problems.js";
-import { memorySource } from "./helpers.js";
+import { expandPaths } from "../../src/kube/read/files.ts";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { memorySource } from "./helpers.ts";
 
 const SPECIAL = ["[a]1", "{a,b}1", "(a|b)1", "!a1", "+(a)1", "@(a)1", "$a^1", '"a"1', "a (copy)1"];
 const source = memorySource(

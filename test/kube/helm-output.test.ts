@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { loadManifests } from "../../src/kube/read/manifests.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
+import { loadManifests } from "../../src/kube/read/manifests.ts";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
+import { NO_FILES, withTexts } from "../../src/kube/read/texts.ts";
 
 function service(name: string, release: string, namespace?: string): object {
   const metadata = { name, namespace, labels: { "app.kubernetes.io/instance": release } };

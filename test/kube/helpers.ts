@@ -1,12 +1,12 @@
 import { expect } from "vitest";
-import type { Problem } from "../../src/base/problem.js";
-import type { KubernetesObject } from "../../src/kube/api/objects.js";
-import type { FileSource } from "../../src/kube/read/files.js";
-import { readManifests } from "../../src/kube/read/manifests.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { readSnapshotFiles, type Snapshot } from "../../src/kube/read/snapshot.js";
-import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
-import { readManifestYaml, readYaml } from "../../src/kube/read/yaml-reader.js";
+import type { Problem } from "../../src/base/problem.ts";
+import type { KubernetesObject } from "../../src/kube/api/objects.ts";
+import type { FileSource } from "../../src/kube/read/files.ts";
+import { readManifests } from "../../src/kube/read/manifests.ts";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
+import { readSnapshotFiles, type Snapshot } from "../../src/kube/read/snapshot.ts";
+import { NO_FILES, withTexts } from "../../src/kube/read/texts.ts";
+import { readManifestYaml, readYaml } from "../../src/kube/read/yaml-reader.ts";
 
 /** Returns a FileSource for in-memory files, keyed by path. */
 export function memorySource(files: Readonly<Record<string, string>>): FileSource {

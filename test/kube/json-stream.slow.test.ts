@@ -3,16 +3,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
-import { type FileSource, fileSource } from "../../src/kube/read/files.js";
-import { readDocuments } from "../../src/kube/read/json-documents.js";
-import { JsonScanner } from "../../src/kube/read/json-scanner.js";
-import { readJsonStream } from "../../src/kube/read/json-stream.js";
-import { loadManifests, readManifests } from "../../src/kube/read/manifests.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { readSnapshotFiles, readWithRaw } from "../../src/kube/read/snapshot.js";
-import type { YamlDocument } from "../../src/kube/read/yaml-document.js";
-import { readManifestYaml } from "../../src/kube/read/yaml-reader.js";
-import { expectProblems } from "./helpers.js";
+import { type FileSource, fileSource } from "../../src/kube/read/files.ts";
+import { readDocuments } from "../../src/kube/read/json-documents.ts";
+import { JsonScanner } from "../../src/kube/read/json-scanner.ts";
+import { readJsonStream } from "../../src/kube/read/json-stream.ts";
+import { loadManifests, readManifests } from "../../src/kube/read/manifests.ts";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
+import { readSnapshotFiles, readWithRaw } from "../../src/kube/read/snapshot.ts";
+import type { YamlDocument } from "../../src/kube/read/yaml-document.ts";
+import { readManifestYaml } from "../../src/kube/read/yaml-reader.ts";
+import { expectProblems } from "./helpers.ts";
 
 /** Arbitrary strings, including the brackets, quotes and escapes that could confuse a scanner. */
 const text = fc.oneof(

@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { JsonLocator, jsonErrorOffset } from "../../src/kube/read/json-locator.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { readYaml } from "../../src/kube/read/yaml-reader.js";
+import { JsonLocator, jsonErrorOffset } from "../../src/kube/read/json-locator.ts";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
+import { readYaml } from "../../src/kube/read/yaml-reader.ts";
 
 /**
  * The number of items in the test list. It makes the text longer than a million characters, which is the size

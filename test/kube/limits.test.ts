@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import type { KubernetesObject } from "../../src/kube/api/objects.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { admitObjects, DEFAULT_ADMISSION, withinQuotas } from "../../src/kube/rules/admission.js";
-import { objectsOf, podJson } from "../snapshot/support.js";
+import type { KubernetesObject } from "../../src/kube/api/objects.ts";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
+import { admitObjects, DEFAULT_ADMISSION, withinQuotas } from "../../src/kube/rules/admission.ts";
+import { objectsOf, podJson } from "../snapshot/support.ts";
 
 const range = (...limits: object[]) => ({
   apiVersion: "v1",

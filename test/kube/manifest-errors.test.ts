@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import type { Problem } from "../../src/base/problem.js";
-import { loadManifests, readManifests } from "../../src/kube/read/manifests.js";
-import { Problems } from "../../src/kube/read/problems.js";
-import { readYaml } from "../../src/kube/read/yaml-reader.js";
-import { expectProblems, memorySource, messagesFor, problemsIn } from "./helpers.js";
+import type { Problem } from "../../src/base/problem.ts";
+import { loadManifests, readManifests } from "../../src/kube/read/manifests.ts";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { readYaml } from "../../src/kube/read/yaml-reader.ts";
+import { expectProblems, memorySource, messagesFor, problemsIn } from "./helpers.ts";
 
 /** A typical valid manifest, into which the tests insert errors. */
 const DEPLOYMENT = `apiVersion: apps/v1

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { describeCluster } from "../../src/check/cluster.js";
-import type { Mapping } from "../../src/kube/read/operators/manifest.js";
-import { application, document } from "../check/fixes/applications.js";
-import { assessed, inputOf } from "../check/harness.js";
+import { describeCluster } from "../../src/check/cluster.ts";
+import type { Mapping } from "../../src/kube/read/operators/manifest.ts";
+import { application, document } from "../check/fixes/applications.ts";
+import { assessed, inputOf } from "../check/harness.ts";
 
 const istio = (kind: string, spec: Mapping, name = "a"): string =>
   document("networking.istio.io/v1", kind, name, spec);

@@ -1,16 +1,16 @@
 import { describe, expect, it } from "vitest";
-import type { KubernetesObject } from "../../src/kube/api/objects.js";
-import { readManifests } from "../../src/kube/read/manifests.js";
-import { withMeshProxies } from "../../src/kube/read/mesh-proxies.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { reducedManifest } from "../../src/kube/read/reduce/reduce.js";
-import { withWrittenAdditions } from "../../src/kube/read/written-additions.js";
-import { generatedDocument } from "../../src/kube/read/yaml-document.js";
-import { withPodAdditions } from "../../src/kube/rules/snapshot/pod-additions.js";
-import { isWorkload } from "../../src/kube/rules/workload-kinds.js";
-import { likeRunningPods } from "../../src/placement/what-if.js";
-import { podRequestsOf, roundedAmount } from "../../src/policies/framework/pod-requests.js";
-import { container, ownerOf, pod, workload } from "../capacity/snapshots.js";
+import type { KubernetesObject } from "../../src/kube/api/objects.ts";
+import { readManifests } from "../../src/kube/read/manifests.ts";
+import { withMeshProxies } from "../../src/kube/read/mesh-proxies.ts";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
+import { reducedManifest } from "../../src/kube/read/reduce/reduce.ts";
+import { withWrittenAdditions } from "../../src/kube/read/written-additions.ts";
+import { generatedDocument } from "../../src/kube/read/yaml-document.ts";
+import { withPodAdditions } from "../../src/kube/rules/snapshot/pod-additions.ts";
+import { isWorkload } from "../../src/kube/rules/workload-kinds.ts";
+import { likeRunningPods } from "../../src/placement/what-if.ts";
+import { podRequestsOf, roundedAmount } from "../../src/policies/framework/pod-requests.ts";
+import { container, ownerOf, pod, workload } from "../capacity/snapshots.ts";
 
 const namespace = (metadata: object) => ({
   apiVersion: "v1",

@@ -1,8 +1,8 @@
 /** Tests the warnings about the tools that connect or back up clusters. */
 import { describe, expect, it } from "vitest";
-import { failsStrict } from "../../src/kube/read/problems.js";
-import { loadScenario } from "../../src/scenario/compile/compile.js";
-import { serviceOf, twoClusters, WORKLOAD } from "../cluster/cluster-set/support.js";
+import { failsStrict } from "../../src/kube/read/problems.ts";
+import { loadScenario } from "../../src/scenario/compile/compile.ts";
+import { serviceOf, twoClusters, WORKLOAD } from "../cluster/cluster-set/support.ts";
 
 function warningsOf(object: object) {
   const text = JSON.stringify(twoClusters({ workload: { objects: [...WORKLOAD.objects, object] } }));

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import type { Problem } from "../../src/base/problem.js";
-import { readManifests } from "../../src/kube/read/manifests.js";
-import { Problems } from "../../src/kube/read/problems.js";
-import { readYaml } from "../../src/kube/read/yaml-reader.js";
-import { expectProblems } from "./helpers.js";
+import type { Problem } from "../../src/base/problem.ts";
+import { readManifests } from "../../src/kube/read/manifests.ts";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { readYaml } from "../../src/kube/read/yaml-reader.ts";
+import { expectProblems } from "./helpers.ts";
 
 function problemsOf(services: readonly string[]): readonly Problem[] {
   const text = services.map(

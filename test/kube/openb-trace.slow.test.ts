@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../src/engine/random.js";
-import { GPU_MILLI } from "../../src/kube/api/well-known.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { generateArrivals } from "../../src/kube/traces/generators.js";
-import { openbArrivals, readOpenbNodes, readOpenbPods } from "../../src/kube/traces/openb.js";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { GPU_MILLI } from "../../src/kube/api/well-known.ts";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
+import { generateArrivals } from "../../src/kube/traces/generators.ts";
+import { openbArrivals, readOpenbNodes, readOpenbPods } from "../../src/kube/traces/openb.ts";
 
 function nodes(text: string) {
   const problems = new Problems();

@@ -1,19 +1,19 @@
 import { describe, expect, it } from "vitest";
-import { fromMilli, fromWhole } from "../../src/base/units/quantity.js";
-import { SECOND } from "../../src/base/units/time.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { GPU_MILLI, GPU_MODEL_LABEL } from "../../src/kube/api/well-known.js";
-import { Problems } from "../../src/kube/read/problems.js";
-import { generateArrivals } from "../../src/kube/traces/generators.js";
+import { fromMilli, fromWhole } from "../../src/base/units/quantity.ts";
+import { SECOND } from "../../src/base/units/time.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { GPU_MILLI, GPU_MODEL_LABEL } from "../../src/kube/api/well-known.ts";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { generateArrivals } from "../../src/kube/traces/generators.ts";
 import {
   openbArrivals,
   openbNodeObjects,
   openbTemplate,
   readOpenbNodes,
   readOpenbPods,
-} from "../../src/kube/traces/openb.js";
-import { generateOpenbSample } from "../../tools/generators/openb-sample.js";
-import { expectProblems } from "./helpers.js";
+} from "../../src/kube/traces/openb.ts";
+import { generateOpenbSample } from "../../tools/generators/openb-sample.ts";
+import { expectProblems } from "./helpers.ts";
 
 const NODE_HEADER = "sn,cpu_milli,memory_mib,gpu,model";
 const POD_HEADER =

@@ -1,11 +1,11 @@
 /** Tests the readers of measured use, exported rates and node groups. */
 import { describe, expect, it } from "vitest";
-import { readManifests } from "../../src/kube/read/manifests.js";
-import { NodeGroupReader } from "../../src/kube/read/node-groups.js";
-import { Problems } from "../../src/kube/read/problems.js";
-import { readRateSeries } from "../../src/kube/read/rate-series.js";
-import { readUsage } from "../../src/kube/read/usage.js";
-import { readYaml } from "../../src/kube/read/yaml-reader.js";
+import { readManifests } from "../../src/kube/read/manifests.ts";
+import { NodeGroupReader } from "../../src/kube/read/node-groups.ts";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { readRateSeries } from "../../src/kube/read/rate-series.ts";
+import { readUsage } from "../../src/kube/read/usage.ts";
+import { readYaml } from "../../src/kube/read/yaml-reader.ts";
 
 describe("measured use", () => {
   it.each([

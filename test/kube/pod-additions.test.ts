@@ -1,15 +1,15 @@
 import { describe, expect, it } from "vitest";
-import type { KubernetesObject } from "../../src/kube/api/objects.js";
-import { readManifests } from "../../src/kube/read/manifests.js";
-import { Problems } from "../../src/kube/read/problems.js";
-import { generatedDocument } from "../../src/kube/read/yaml-document.js";
-import { withPodAdditions } from "../../src/kube/rules/snapshot/pod-additions.js";
-import { isWorkload } from "../../src/kube/rules/workload-kinds.js";
-import { likeRunningPods } from "../../src/placement/what-if.js";
-import { podRequestsOf, roundedAmount } from "../../src/policies/framework/pod-requests.js";
-import { loadScenario } from "../../src/scenario/compile/compile.js";
-import { container, listOf, node, ownerOf, pod, workload } from "../capacity/snapshots.js";
-import { memory } from "../scenario/support.js";
+import type { KubernetesObject } from "../../src/kube/api/objects.ts";
+import { readManifests } from "../../src/kube/read/manifests.ts";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { generatedDocument } from "../../src/kube/read/yaml-document.ts";
+import { withPodAdditions } from "../../src/kube/rules/snapshot/pod-additions.ts";
+import { isWorkload } from "../../src/kube/rules/workload-kinds.ts";
+import { likeRunningPods } from "../../src/placement/what-if.ts";
+import { podRequestsOf, roundedAmount } from "../../src/policies/framework/pod-requests.ts";
+import { loadScenario } from "../../src/scenario/compile/compile.ts";
+import { container, listOf, node, ownerOf, pod, workload } from "../capacity/snapshots.ts";
+import { memory } from "../scenario/support.ts";
 
 const app = (milliCpu: number, ...more: object[]) => ({ containers: [container("app", milliCpu), ...more] });
 const proxy = container("proxy", 100);

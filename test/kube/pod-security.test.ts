@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { podSecurityOf } from "../../src/kube/read/kinds/pod-security.js";
+import { podSecurityOf } from "../../src/kube/read/kinds/pod-security.ts";
 
 function levelOf(pod: object, context: object = { runAsNonRoot: true }, container: object = {}) {
   const securityContext = {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { closestOf, editDistance } from "../../src/base/spelling.js";
-import { formatProblem, Problems, showValue } from "../../src/kube/read/problems.js";
+import { closestOf, editDistance } from "../../src/base/spelling.ts";
+import { formatProblem, Problems, showValue } from "../../src/kube/read/problems.ts";
 
 describe("Problems", () => {
   it("are formatted as one line with position, path, expectation, value and suggestion", () => {

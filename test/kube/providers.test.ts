@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
-import type { NodePool } from "../../src/kube/api/karpenter.js";
-import type { Labels } from "../../src/kube/api/metadata.js";
-import type { Node } from "../../src/kube/api/nodes.js";
+import type { NodePool } from "../../src/kube/api/karpenter.ts";
+import type { Labels } from "../../src/kube/api/metadata.ts";
+import type { Node } from "../../src/kube/api/nodes.ts";
 import {
   detectProvider,
   providerOfNode,
   repairerOfNode,
   spotNodesOf,
-} from "../../src/kube/providers/detect.js";
+} from "../../src/kube/providers/detect.ts";
 
 const NODE_GROUP = { "eks.amazonaws.com/nodegroup": "apps" };
 const KARPENTER = { "karpenter.sh/nodepool": "default" };

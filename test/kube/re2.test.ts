@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { compileRe2 } from "../../src/kube/devices/re2.js";
+import { compileRe2 } from "../../src/kube/devices/re2.ts";
 
 it.each([
   ["[[:upper:]][[:digit:]]+", "A100"],

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { Problems } from "../../src/kube/read/problems.js";
-import { readSnapshotFiles } from "../../src/kube/read/snapshot.js";
-import { withTexts } from "../../src/kube/read/texts.js";
-import { isFullyBound } from "../../src/policies/kubernetes/volume-claims.js";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { readSnapshotFiles } from "../../src/kube/read/snapshot.ts";
+import { withTexts } from "../../src/kube/read/texts.ts";
+import { isFullyBound } from "../../src/policies/kubernetes/volume-claims.ts";
 
 function read(manifest: object) {
   const problems = new Problems();

@@ -1,16 +1,16 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { isMapping } from "../../src/base/units/plain-data.js";
-import type { LifecycleHandler } from "../../src/kube/api/containers.js";
-import { preStopSeconds } from "../../src/kube/api/pods.js";
-import { FIELDS as API_TYPES } from "../../src/kube/read/api-rules/fields.js";
-import { readManifests } from "../../src/kube/read/manifests.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { reducedAnnotation } from "../../src/kube/read/reduce/allowed-annotations.js";
-import * as allowed from "../../src/kube/read/reduce/allowed-fields.js";
-import { reducedManifest } from "../../src/kube/read/reduce/reduce.js";
-import { readYaml } from "../../src/kube/read/yaml-reader.js";
-import { CLOUD_PRODUCTS } from "../../src/scenario/cloud-products.js";
+import { isMapping } from "../../src/base/units/plain-data.ts";
+import type { LifecycleHandler } from "../../src/kube/api/containers.ts";
+import { preStopSeconds } from "../../src/kube/api/pods.ts";
+import { FIELDS as API_TYPES } from "../../src/kube/read/api-rules/fields.ts";
+import { readManifests } from "../../src/kube/read/manifests.ts";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
+import { reducedAnnotation } from "../../src/kube/read/reduce/allowed-annotations.ts";
+import * as allowed from "../../src/kube/read/reduce/allowed-fields.ts";
+import { reducedManifest } from "../../src/kube/read/reduce/reduce.ts";
+import { readYaml } from "../../src/kube/read/yaml-reader.ts";
+import { CLOUD_PRODUCTS } from "../../src/scenario/cloud-products.ts";
 
 type Manifest = Readonly<Record<string, unknown>>;
 

@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { type Kubectl, takeSnapshot } from "../../src/experiments/import/take-snapshot.js";
-import { modelledResources } from "../../src/kube/read/resources.js";
+import { type Kubectl, takeSnapshot } from "../../src/experiments/import/take-snapshot.ts";
+import { modelledResources } from "../../src/kube/read/resources.ts";
 
 /** The names that API servers give these resources. A new reader's name has to be looked up and added. */
 const OPTIONAL_RESOURCES: Readonly<Record<string, string>> = {

@@ -1,10 +1,10 @@
 /** Tests tables, YAML and lists in the forms in which spreadsheets, people and the API server write them. */
 import { describe, expect, it } from "vitest";
-import { readCsv } from "../../src/kube/read/csv.js";
-import { readManifests } from "../../src/kube/read/manifests.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { readYaml } from "../../src/kube/read/yaml-reader.js";
-import { readTasks, TASKS_HEADER } from "../../src/kube/traces/tasks.js";
+import { readCsv } from "../../src/kube/read/csv.ts";
+import { readManifests } from "../../src/kube/read/manifests.ts";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
+import { readYaml } from "../../src/kube/read/yaml-reader.ts";
+import { readTasks, TASKS_HEADER } from "../../src/kube/traces/tasks.ts";
 
 /** Returns what `read` returns, or its messages if it reports any. */
 function outcomeOf(read: (problems: Problems) => unknown): unknown {

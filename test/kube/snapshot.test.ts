@@ -1,15 +1,15 @@
 import { describe, expect, it } from "vitest";
-import type { Problem } from "../../src/base/problem.js";
-import { Problems } from "../../src/kube/read/problems.js";
+import type { Problem } from "../../src/base/problem.ts";
+import { Problems } from "../../src/kube/read/problems.ts";
 import {
   placeOf,
   reducedSnapshot,
   renderManifests,
   type Snapshot,
   unlabelledNodeCount,
-} from "../../src/kube/read/snapshot.js";
-import { readYaml } from "../../src/kube/read/yaml-reader.js";
-import { expectProblems, objectsOf, readSnapshot } from "./helpers.js";
+} from "../../src/kube/read/snapshot.ts";
+import { readYaml } from "../../src/kube/read/yaml-reader.ts";
+import { expectProblems, objectsOf, readSnapshot } from "./helpers.ts";
 
 /** Shortened output of `kubectl get nodes,pods,deployments,replicasets,configmaps,namespaces -A -o yaml`. */
 const SNAPSHOT = `apiVersion: v1

@@ -1,19 +1,19 @@
 import { unzipSync } from "fflate";
 import { readXlsx } from "hucre/xlsx";
 import { describe, expect, it } from "vitest";
-import { decodeText } from "../../src/base/units/text.js";
-import { readForecast } from "../../src/kube/read/forecast.js";
-import { readPrices } from "../../src/kube/read/prices.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { decodeText } from "../../src/base/units/text.ts";
+import { readForecast } from "../../src/kube/read/forecast.ts";
+import { readPrices } from "../../src/kube/read/prices.ts";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
 import {
   type EncodingOption,
   readTableContent,
   type TableContent,
   tableText,
-} from "../../src/kube/read/table-file.js";
-import { excerptWithinLimit, XLSX_OPTIONS } from "../../src/kube/read/xlsx.js";
-import { sheetTables } from "../../src/kube/read/xlsx-sheets.js";
-import { type HandMadeSheet, workbookOf, workbookParts, zipped } from "./hand-made-workbooks.js";
+} from "../../src/kube/read/table-file.ts";
+import { excerptWithinLimit, XLSX_OPTIONS } from "../../src/kube/read/xlsx.ts";
+import { sheetTables } from "../../src/kube/read/xlsx-sheets.ts";
+import { type HandMadeSheet, workbookOf, workbookParts, zipped } from "./hand-made-workbooks.ts";
 
 const KIND = {
   content: "ids",

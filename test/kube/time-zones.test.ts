@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { parseCron } from "../../src/kube/read/cron.js";
-import { cronMinutes } from "../../src/kube/read/cron-times.js";
-import { findTimeZone, timeZoneNames, toLocalTime } from "../../src/kube/read/time-zones.js";
-import { expectProblems, messagesFor, problemsIn } from "./helpers.js";
+import { present } from "../../src/base/assert.ts";
+import { parseCron } from "../../src/kube/read/cron.ts";
+import { cronMinutes } from "../../src/kube/read/cron-times.ts";
+import { findTimeZone, timeZoneNames, toLocalTime } from "../../src/kube/read/time-zones.ts";
+import { expectProblems, messagesFor, problemsIn } from "./helpers.ts";
 
 const minuteOf = (text: string): number => Date.parse(text) / 60_000;
 

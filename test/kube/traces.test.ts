@@ -1,16 +1,16 @@
 /** Tests the trace importers with rows in each trace's own schema. */
 
 import { describe, expect, it } from "vitest";
-import type { Problem } from "../../src/base/problem.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { Problems } from "../../src/kube/read/problems.js";
-import { readTextParts } from "../../src/kube/read/text-parts.js";
-import { RowProblems, type TraceFormat, type TraceTask } from "../../src/kube/traces/format.js";
-import { TRACE_FORMATS } from "../../src/kube/traces/formats.js";
-import { generateArrivals } from "../../src/kube/traces/generators.js";
-import { LineFeeder } from "../../src/kube/traces/lines.js";
-import { readTasks, TASKS_HEADER, taskArrivals, taskLine } from "../../src/kube/traces/tasks.js";
-import { expectProblems } from "./helpers.js";
+import type { Problem } from "../../src/base/problem.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { readTextParts } from "../../src/kube/read/text-parts.ts";
+import { RowProblems, type TraceFormat, type TraceTask } from "../../src/kube/traces/format.ts";
+import { TRACE_FORMATS } from "../../src/kube/traces/formats.ts";
+import { generateArrivals } from "../../src/kube/traces/generators.ts";
+import { LineFeeder } from "../../src/kube/traces/lines.ts";
+import { readTasks, TASKS_HEADER, taskArrivals, taskLine } from "../../src/kube/traces/tasks.ts";
+import { expectProblems } from "./helpers.ts";
 
 interface Read {
   readonly tasks: readonly TraceTask[];

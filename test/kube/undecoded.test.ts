@@ -1,14 +1,14 @@
 /** A file that is input is refused at its first invalid byte. Other files may have any encoding. */
 import { describe, expect, it } from "vitest";
-import type { Omission } from "../../src/base/problem.js";
-import { readJsonStream } from "../../src/kube/read/json-stream.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
-import { readUsage } from "../../src/kube/read/usage.js";
-import { RowProblems } from "../../src/kube/traces/format.js";
-import { LineFeeder } from "../../src/kube/traces/lines.js";
-import { readPlainFile } from "../../src/repository/render/documents.js";
-import { findManifests } from "../../src/scenario/init/manifests.js";
+import type { Omission } from "../../src/base/problem.ts";
+import { readJsonStream } from "../../src/kube/read/json-stream.ts";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
+import { NO_FILES, withTexts } from "../../src/kube/read/texts.ts";
+import { readUsage } from "../../src/kube/read/usage.ts";
+import { RowProblems } from "../../src/kube/traces/format.ts";
+import { LineFeeder } from "../../src/kube/traces/lines.ts";
+import { readPlainFile } from "../../src/repository/render/documents.ts";
+import { findManifests } from "../../src/scenario/init/manifests.ts";
 
 const latin1 = (text: string): Uint8Array => Buffer.from(text, "latin1");
 

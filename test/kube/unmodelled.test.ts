@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import type { Problem } from "../../src/base/problem.js";
-import { loadManifests } from "../../src/kube/read/manifests.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { assumedStorage, describeMissing, missingStorage } from "../../src/kube/read/storage.js";
-import { writeYaml } from "../../src/kube/read/yaml.js";
-import { readYaml } from "../../src/kube/read/yaml-reader.js";
-import { expectProblems, memorySource, messagesFor, objectsOf, problemsIn } from "./helpers.js";
+import type { Problem } from "../../src/base/problem.ts";
+import { loadManifests } from "../../src/kube/read/manifests.ts";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
+import { assumedStorage, describeMissing, missingStorage } from "../../src/kube/read/storage.ts";
+import { writeYaml } from "../../src/kube/read/yaml.ts";
+import { readYaml } from "../../src/kube/read/yaml-reader.ts";
+import { expectProblems, memorySource, messagesFor, objectsOf, problemsIn } from "./helpers.ts";
 
 const POD = "{metadata: {labels: {app: a}}, spec: {containers: [{name: c}]}}";
 const OWNER = `metadata: {name: a}\nspec: {selector: {matchLabels: {app: a}}, template: ${POD}`;

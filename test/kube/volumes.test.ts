@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { parseQuantity } from "../../src/base/units/quantity.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { reducedSnapshot, renderManifests } from "../../src/kube/read/snapshot.js";
-import { objectOf, problemsIn, readSnapshot } from "./helpers.js";
+import { parseQuantity } from "../../src/base/units/quantity.ts";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
+import { reducedSnapshot, renderManifests } from "../../src/kube/read/snapshot.ts";
+import { objectOf, problemsIn, readSnapshot } from "./helpers.ts";
 
 const GI = parseQuantity("1Gi") ?? -1n;
 const META = { namespace: "", uid: "", labels: {}, annotations: {}, ownerReferences: [] };

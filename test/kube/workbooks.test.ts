@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { decodeText } from "../../src/base/units/text.js";
-import { readForecast } from "../../src/kube/read/forecast.js";
-import { readPrices } from "../../src/kube/read/prices.js";
-import { Problems } from "../../src/kube/read/problems.js";
-import { readUsage } from "../../src/kube/read/usage.js";
-import { readTasks } from "../../src/kube/traces/tasks.js";
-import { outlineOf } from "./helpers.js";
+import { decodeText } from "../../src/base/units/text.ts";
+import { readForecast } from "../../src/kube/read/forecast.ts";
+import { readPrices } from "../../src/kube/read/prices.ts";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { readUsage } from "../../src/kube/read/usage.ts";
+import { readTasks } from "../../src/kube/traces/tasks.ts";
+import { outlineOf } from "./helpers.ts";
 
 describe("a workbook", () => {
   it.each([

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { spliceYaml } from "../../src/kube/read/yaml-splice.js";
+import { spliceYaml } from "../../src/kube/read/yaml-splice.ts";
 
 it.each(["\n", "\r\n"])(
   "writes the new keys of a list item that keeps none beside its dash, with %j",

@@ -1,12 +1,12 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Problem } from "../../src/base/problem.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { writeYaml } from "../../src/kube/read/yaml.js";
-import type { YamlDocument } from "../../src/kube/read/yaml-document.js";
-import { readPlainYaml } from "../../src/kube/read/yaml-plain.js";
-import { readYaml } from "../../src/kube/read/yaml-reader.js";
-import { expectProblems } from "./helpers.js";
+import type { Problem } from "../../src/base/problem.ts";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
+import { writeYaml } from "../../src/kube/read/yaml.ts";
+import type { YamlDocument } from "../../src/kube/read/yaml-document.ts";
+import { readPlainYaml } from "../../src/kube/read/yaml-plain.ts";
+import { readYaml } from "../../src/kube/read/yaml-reader.ts";
+import { expectProblems } from "./helpers.ts";
 
 function read(text: string): YamlDocument[] {
   const problems = new Problems();

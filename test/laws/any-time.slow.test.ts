@@ -3,11 +3,11 @@
  * The generated traffic changes slowly, because a sudden rise can overload the pods without any failure.
  */
 
-import { fails, statusOf } from "../../src/assessment/label.js";
-import { limitSamples } from "../assessment/challenge/few-samples.js";
-import { resultOf } from "../assessment/challenge/support.js";
-import { generatedShop, generatedShopWithJobs } from "../assessment/states/shops.js";
-import { testLaw } from "./law.js";
+import { fails, statusOf } from "../../src/assessment/label.ts";
+import { limitSamples } from "../assessment/challenge/few-samples.ts";
+import { resultOf } from "../assessment/challenge/support.ts";
+import { generatedShop, generatedShopWithJobs } from "../assessment/states/shops.ts";
+import { testLaw } from "./law.ts";
 
 // The fixed seeds need only some of the samples. New ones take all.
 if (process.env.SEATRIAL_SEED === undefined) limitSamples(3, { afterHistory: 20 });

@@ -13,18 +13,18 @@
  * (seed 1799440009). Such answers must be the same without the threshold.
  */
 
-import { present } from "../../src/base/assert.js";
-import { recoveryIn } from "../../src/base/metrics/outage-ends.js";
-import type { OutageRow } from "../../src/base/metrics/outages.js";
-import { everyPair } from "../../src/base/units/lists.js";
-import { SECOND } from "../../src/base/units/time.js";
-import { simulate } from "../../src/cluster/simulate.js";
-import { recoveryTimeOf, rowsOf } from "../../src/outages/recovery-time.js";
-import { trialFactsOf } from "../../src/outages/trial-facts.js";
-import type { Mapping } from "../cluster/fuzz/combinations/draft.js";
-import { combinationOf } from "../cluster/fuzz/combinations/features.js";
-import { compiledOf } from "../cluster/scenarios.js";
-import { type Finding, testLaw } from "./law.js";
+import { present } from "../../src/base/assert.ts";
+import { recoveryIn } from "../../src/base/metrics/outage-ends.ts";
+import type { OutageRow } from "../../src/base/metrics/outages.ts";
+import { everyPair } from "../../src/base/units/lists.ts";
+import { SECOND } from "../../src/base/units/time.ts";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { recoveryTimeOf, rowsOf } from "../../src/outages/recovery-time.ts";
+import { trialFactsOf } from "../../src/outages/trial-facts.ts";
+import type { Mapping } from "../cluster/fuzz/combinations/draft.ts";
+import { combinationOf } from "../cluster/fuzz/combinations/features.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
+import { type Finding, testLaw } from "./law.ts";
 
 /** The spread of an outage's start and end between seeds: the period of a readiness probe. */
 const SPREAD_US = 10 * SECOND;

@@ -1,9 +1,9 @@
 /** A simulated drill stands in for a real one, so the inputs that its calibration has to find are known. */
 import { afterAll } from "vitest";
-import { RandomStreams } from "../../src/engine/random.js";
-import { Workspace } from "../app/cli/harness.js";
-import { compared, INPUTS, type Inputs, rehearsed, scenarioWith } from "../drill/rehearsal.js";
-import { testLaw } from "./law.js";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { compared, INPUTS, type Inputs, rehearsed, scenarioWith } from "../drill/rehearsal.ts";
+import { testLaw } from "./law.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -3,12 +3,12 @@
  * order of the manifests decides it.
  */
 import { afterAll } from "vitest";
-import { sumOf } from "../../src/base/units/lists.js";
-import { findPlan } from "../../src/capacity/plan-capacity.js";
-import { Workspace } from "../app/cli/harness.js";
-import { mixedCluster } from "../capacity/mixed-clusters.js";
-import { writeScenario } from "../small-scenario.js";
-import { testLaw } from "./law.js";
+import { sumOf } from "../../src/base/units/lists.ts";
+import { findPlan } from "../../src/capacity/plan-capacity.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { mixedCluster } from "../capacity/mixed-clusters.ts";
+import { writeScenario } from "../small-scenario.ts";
+import { testLaw } from "./law.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

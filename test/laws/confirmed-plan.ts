@@ -1,12 +1,12 @@
 /** The check of law 8: it plans a generated company, and runs the `planned.yaml` on new seeds. */
-import { present } from "../../src/base/assert.js";
-import { findPlan } from "../../src/capacity/plan-capacity.js";
-import type { PlanOptions } from "../../src/capacity/plan-options.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import type { Workspace } from "../app/cli/harness.js";
-import { tenantsOf } from "../capacity/tenants.js";
-import { autoscalerOf, nodePool, serviceOf, sizedWorkload, writeScenario } from "../small-scenario.js";
-import type { Finding } from "./law.js";
+import { present } from "../../src/base/assert.ts";
+import { findPlan } from "../../src/capacity/plan-capacity.ts";
+import type { PlanOptions } from "../../src/capacity/plan-options.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import type { Workspace } from "../app/cli/harness.ts";
+import { tenantsOf } from "../capacity/tenants.ts";
+import { autoscalerOf, nodePool, serviceOf, sizedWorkload, writeScenario } from "../small-scenario.ts";
+import type { Finding } from "./law.ts";
 
 /** Each round of the losses has random numbers of its own, as with another seed. */
 const ROUNDS = 10;

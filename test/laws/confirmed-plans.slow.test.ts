@@ -1,8 +1,8 @@
 /** What a plan calls confirmed was simulated as it was promised, and passes on new seeds. */
 import { afterAll } from "vitest";
-import { Workspace } from "../app/cli/harness.js";
-import { checkConfirmedPlan } from "./confirmed-plan.js";
-import { testLaw } from "./law.js";
+import { Workspace } from "../app/cli/harness.ts";
+import { checkConfirmedPlan } from "./confirmed-plan.ts";
+import { testLaw } from "./law.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,8 +1,8 @@
 /** Law 8 for a seed whose company keeps two tenants apart. The nightly run tries new seeds with confirmed-plans.slow.test.ts. */
 import { afterAll } from "vitest";
-import { Workspace } from "../app/cli/harness.js";
-import { checkConfirmedPlan } from "./confirmed-plan.js";
-import { testLaw } from "./law.js";
+import { Workspace } from "../app/cli/harness.ts";
+import { checkConfirmedPlan } from "./confirmed-plan.ts";
+import { testLaw } from "./law.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,13 +1,13 @@
 /** A link that loses every packet is down. That also holds with routing, because the routers' own packets are lost. */
 import { isDeepStrictEqual } from "node:util";
-import { present } from "../../src/base/assert.js";
-import type { Replication } from "../../src/base/metrics/replication.js";
-import type { FailureModel } from "../../src/cluster/model/failures.js";
-import { runModel, tablesOf } from "../../src/cluster/simulate.js";
-import { Draft, type Mapping } from "../cluster/fuzz/combinations/draft.js";
-import { combinationOf } from "../cluster/fuzz/combinations/features.js";
-import { compiledOf } from "../cluster/scenarios.js";
-import { testLaw } from "./law.js";
+import { present } from "../../src/base/assert.ts";
+import type { Replication } from "../../src/base/metrics/replication.ts";
+import type { FailureModel } from "../../src/cluster/model/failures.ts";
+import { runModel, tablesOf } from "../../src/cluster/simulate.ts";
+import { Draft, type Mapping } from "../cluster/fuzz/combinations/draft.ts";
+import { combinationOf } from "../cluster/fuzz/combinations/features.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
+import { testLaw } from "./law.ts";
 
 const NAME = "dead-link";
 

@@ -3,11 +3,11 @@
  *
  * Consecutive seeds take the roles of the caller in turn. Its kind, the callee and the call's settings are random.
  */
-import { present } from "../../src/base/assert.js";
-import { simulate } from "../../src/cluster/simulate.js";
-import { Draft } from "../cluster/fuzz/combinations/draft.js";
-import { compiledOf } from "../cluster/scenarios.js";
-import { type Finding, testLaw } from "./law.js";
+import { present } from "../../src/base/assert.ts";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { Draft } from "../cluster/fuzz/combinations/draft.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
+import { type Finding, testLaw } from "./law.ts";
 
 const ROLES = [
   "backend",

@@ -1,11 +1,11 @@
 /** A store's own figures and those of the requests that write to it describe the same run. */
-import { present } from "../../src/base/assert.js";
-import { MILLISECOND, SECOND } from "../../src/base/units/time.js";
-import type { ScenarioModel } from "../../src/cluster/model/model.js";
-import { JOURNAL, WRITERS } from "../cluster/fuzz/combinations/commits.js";
-import { combinationOf } from "../cluster/fuzz/combinations/features.js";
-import { clusterOf, compiledOf } from "../cluster/scenarios.js";
-import { type Finding, testLaw } from "./law.js";
+import { present } from "../../src/base/assert.ts";
+import { MILLISECOND, SECOND } from "../../src/base/units/time.ts";
+import type { ScenarioModel } from "../../src/cluster/model/model.ts";
+import { JOURNAL, WRITERS } from "../cluster/fuzz/combinations/commits.ts";
+import { combinationOf } from "../cluster/fuzz/combinations/features.ts";
+import { clusterOf, compiledOf } from "../cluster/scenarios.ts";
+import { type Finding, testLaw } from "./law.ts";
 
 const WINDOW_SECONDS = 2;
 /** `writeLatency` is the mean of the nearest link. The faster of two such links takes less. */

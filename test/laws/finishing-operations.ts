@@ -4,8 +4,8 @@
  */
 import { parse as parseCsv } from "csv-parse/sync";
 import { parse, stringify } from "yaml";
-import type { Workspace } from "../app/cli/harness.js";
-import type { OperatedWorkload } from "../remedies/operated-clusters.js";
+import type { Workspace } from "../app/cli/harness.ts";
+import type { OperatedWorkload } from "../remedies/operated-clusters.ts";
 
 type Row = Readonly<Record<string, string>>;
 

@@ -4,11 +4,11 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll } from "vitest";
 import { stringify } from "yaml";
-import { Workspace } from "../app/cli/harness.js";
-import { limitSamples } from "../assessment/challenge/few-samples.js";
-import { operatedClusterOf } from "../remedies/operated-clusters.js";
-import { finishingOperations } from "./finishing-operations.js";
-import { testLaw } from "./law.js";
+import { Workspace } from "../app/cli/harness.ts";
+import { limitSamples } from "../assessment/challenge/few-samples.ts";
+import { operatedClusterOf } from "../remedies/operated-clusters.ts";
+import { finishingOperations } from "./finishing-operations.ts";
+import { testLaw } from "./law.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

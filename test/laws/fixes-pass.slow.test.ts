@@ -2,15 +2,15 @@
 import { execFileSync } from "node:child_process";
 import { afterAll } from "vitest";
 import { stringify } from "yaml";
-import { present } from "../../src/base/assert.js";
-import { isMapping, valueAt, withValue } from "../../src/base/units/plain-data.js";
-import type { FieldEdit } from "../../src/remedies/improvements/types.js";
-import { withoutValue } from "../../src/remedies/manifests/edits.js";
-import type { Summary } from "../../src/report/summary/types.js";
-import { Workspace } from "../app/cli/harness.js";
-import { flawedCompanyOf } from "../remedies/flawed-companies.js";
-import { finishingOperations } from "./finishing-operations.js";
-import { testLaw } from "./law.js";
+import { present } from "../../src/base/assert.ts";
+import { isMapping, valueAt, withValue } from "../../src/base/units/plain-data.ts";
+import type { FieldEdit } from "../../src/remedies/improvements/types.ts";
+import { withoutValue } from "../../src/remedies/manifests/edits.ts";
+import type { Summary } from "../../src/report/summary/types.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { flawedCompanyOf } from "../remedies/flawed-companies.ts";
+import { finishingOperations } from "./finishing-operations.ts";
+import { testLaw } from "./law.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -10,18 +10,18 @@ import { parse } from "csv-parse/sync";
 import { cross } from "d3-array";
 import { afterAll } from "vitest";
 import { parse as parseYaml } from "yaml";
-import { openScenarioExperiment } from "../../src/app/experiments/scenario-experiment.js";
-import { present } from "../../src/base/assert.js";
-import { wholeRunMetric } from "../../src/base/metrics/before-failure.js";
-import type { Ranking } from "../../src/base/metrics/ranking.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { withUnwritten } from "../../src/experiments/input/files.js";
-import { runPlan } from "../../src/experiments/runner/runner.js";
-import { Workspace } from "../app/cli/harness.js";
-import { specOf, textOf } from "../assessment/challenge/support.js";
-import { combinationOf } from "../cluster/fuzz/combinations/features.js";
-import { serviceOf, sizedWorkload } from "../small-scenario.js";
-import { type Finding, testLaw } from "./law.js";
+import { openScenarioExperiment } from "../../src/app/experiments/scenario-experiment.ts";
+import { present } from "../../src/base/assert.ts";
+import { wholeRunMetric } from "../../src/base/metrics/before-failure.ts";
+import type { Ranking } from "../../src/base/metrics/ranking.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { withUnwritten } from "../../src/experiments/input/files.ts";
+import { runPlan } from "../../src/experiments/runner/runner.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { specOf, textOf } from "../assessment/challenge/support.ts";
+import { combinationOf } from "../cluster/fuzz/combinations/features.ts";
+import { serviceOf, sizedWorkload } from "../small-scenario.ts";
+import { type Finding, testLaw } from "./law.ts";
 
 const METRICS = [
   ...["nodesUsed", "nodesUsedMax", "nodesUsedAtEnd", "podsPlaced", "nodeSkew", "zoneSkew"].map((metric) => ({

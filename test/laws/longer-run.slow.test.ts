@@ -1,15 +1,15 @@
 /** What had ended in a run cannot depend on how long the run goes on. */
 import { isDeepStrictEqual } from "node:util";
-import { present } from "../../src/base/assert.js";
-import type { Replication } from "../../src/base/metrics/replication.js";
-import { MINUTE, type Micros } from "../../src/base/units/time.js";
-import { simulate } from "../../src/cluster/simulate.js";
-import { RunConditions } from "../../src/outages/diagnosis/run-conditions.js";
-import { diagnoseStates } from "../../src/outages/diagnosis/states.js";
-import { explainWait } from "../../src/outages/diagnosis/waits.js";
-import { combinationOf } from "../cluster/fuzz/combinations/features.js";
-import { compiledOf } from "../cluster/scenarios.js";
-import { testLaw } from "./law.js";
+import { present } from "../../src/base/assert.ts";
+import type { Replication } from "../../src/base/metrics/replication.ts";
+import { MINUTE, type Micros } from "../../src/base/units/time.ts";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { RunConditions } from "../../src/outages/diagnosis/run-conditions.ts";
+import { diagnoseStates } from "../../src/outages/diagnosis/states.ts";
+import { explainWait } from "../../src/outages/diagnosis/waits.ts";
+import { combinationOf } from "../cluster/fuzz/combinations/features.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
+import { testLaw } from "./law.ts";
 
 interface Ending {
   readonly untilUs: Micros | null;

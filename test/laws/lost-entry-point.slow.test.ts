@@ -1,11 +1,11 @@
 /** What is lost does no work. Every random combination checks this for its entry points, and these all have a chain of them. */
 import { expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { simulate } from "../../src/cluster/simulate.js";
-import { intervalsWithoutHost } from "../cluster/fuzz/combinations/entry-chains.js";
-import { combinationOf, FEATURES } from "../cluster/fuzz/combinations/features.js";
-import { compiledOf } from "../cluster/scenarios.js";
-import { testLaw } from "./law.js";
+import { present } from "../../src/base/assert.ts";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { intervalsWithoutHost } from "../cluster/fuzz/combinations/entry-chains.ts";
+import { combinationOf, FEATURES } from "../cluster/fuzz/combinations/features.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
+import { testLaw } from "./law.ts";
 
 const ON_THE_PATH = ["dnsEntryPoint", "dnsFailover", "entryChain", "ingress", "slowLink", "shift-traffic"];
 const OTHERS = Object.keys(FEATURES).filter((name) => !ON_THE_PATH.includes(name));

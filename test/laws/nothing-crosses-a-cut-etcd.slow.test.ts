@@ -5,13 +5,13 @@
  * - What those steps achieve does not depend on the city's failures, writes and backups since the cut.
  */
 import { isDeepStrictEqual } from "node:util";
-import { present } from "../../src/base/assert.js";
-import { SECOND } from "../../src/base/units/time.js";
-import { runModel } from "../../src/cluster/simulate.js";
-import { Draft } from "../cluster/fuzz/combinations/draft.js";
-import { stretchedEtcd } from "../cluster/manual-actions/stretched-etcd.js";
-import { clusterOf } from "../cluster/scenarios.js";
-import { testLaw } from "./law.js";
+import { present } from "../../src/base/assert.ts";
+import { SECOND } from "../../src/base/units/time.ts";
+import { runModel } from "../../src/cluster/simulate.ts";
+import { Draft } from "../cluster/fuzz/combinations/draft.ts";
+import { stretchedEtcd } from "../cluster/manual-actions/stretched-etcd.ts";
+import { clusterOf } from "../cluster/scenarios.ts";
+import { testLaw } from "./law.ts";
 
 const CITY = [0, 1];
 const FAR = 2;

@@ -3,10 +3,10 @@
  * their pod are in the remote site, and the city is cut off until the end of the run. They are served only from a copy
  * on their own side, and that copy has none of the writes that the city has accepted since.
  */
-import { cityCutOff, cityLost, TOPOLOGY } from "../cluster/applications/disasters.js";
-import { DB, run, service, withVolumes, workload } from "../cluster/applications/harness.js";
-import { Draft, type Mapping } from "../cluster/fuzz/combinations/draft.js";
-import { testLaw } from "./law.js";
+import { cityCutOff, cityLost, TOPOLOGY } from "../cluster/applications/disasters.ts";
+import { DB, run, service, withVolumes, workload } from "../cluster/applications/harness.ts";
+import { Draft, type Mapping } from "../cluster/fuzz/combinations/draft.ts";
+import { testLaw } from "./law.ts";
 
 const CUT_SECONDS = 180;
 /** It leaves the latest promotion of a managed database its 5m. */

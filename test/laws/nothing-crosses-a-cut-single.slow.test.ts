@@ -3,10 +3,10 @@
  * or cut off until the end of the run. If its users in the remote site are served after that, the database has none of
  * the city's writes, except those of a backup on their side.
  */
-import { cityCutOff, cityLost } from "../cluster/applications/disasters.js";
-import { backupOf, restoreSteps, runDatabase, subjectOf } from "../cluster/applications/single-database.js";
-import { Draft } from "../cluster/fuzz/combinations/draft.js";
-import { testLaw } from "./law.js";
+import { cityCutOff, cityLost } from "../cluster/applications/disasters.ts";
+import { backupOf, restoreSteps, runDatabase, subjectOf } from "../cluster/applications/single-database.ts";
+import { Draft } from "../cluster/fuzz/combinations/draft.ts";
+import { testLaw } from "./law.ts";
 
 const CUT_SECONDS = 180;
 const END_SECONDS = 1200;

@@ -6,8 +6,8 @@
  * The combinations have no lasting cut with a known side for each member, so these scenarios have their own generator.
  */
 
-import { present } from "../../src/base/assert.js";
-import { runModel } from "../../src/cluster/simulate.js";
+import { present } from "../../src/base/assert.ts";
+import { runModel } from "../../src/cluster/simulate.ts";
 import {
   cityCutOff,
   cityLost,
@@ -15,11 +15,11 @@ import {
   inZone,
   RELAX,
   specOf,
-} from "../cluster/applications/disasters.js";
-import { DB, scenarioText, service, withVolumes, workload } from "../cluster/applications/harness.js";
-import { Draft, type Mapping } from "../cluster/fuzz/combinations/draft.js";
-import { compiledOf } from "../cluster/scenarios.js";
-import { testLaw } from "./law.js";
+} from "../cluster/applications/disasters.ts";
+import { DB, scenarioText, service, withVolumes, workload } from "../cluster/applications/harness.ts";
+import { Draft, type Mapping } from "../cluster/fuzz/combinations/draft.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
+import { testLaw } from "./law.ts";
 
 const CUT_SECONDS = 180;
 const END_SECONDS = 720;

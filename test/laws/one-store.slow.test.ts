@@ -3,10 +3,10 @@
  * and as the replicas of a volume. The combinations move and restart pods, which centres cannot follow, so these
  * scenarios have a generator of their own.
  */
-import { callers } from "../cluster/applications/callers.js";
-import { DB } from "../cluster/applications/harness.js";
-import { Draft, type Mapping } from "../cluster/fuzz/combinations/draft.js";
-import { testLaw } from "./law.js";
+import { callers } from "../cluster/applications/callers.ts";
+import { DB } from "../cluster/applications/harness.ts";
+import { Draft, type Mapping } from "../cluster/fuzz/combinations/draft.ts";
+import { testLaw } from "./law.ts";
 
 const OF_STORE = ["writesStopped", "writeLatency", "rpo"];
 const OF_USERS = ["requestsLost", "responseTime"];

@@ -5,16 +5,16 @@
  * more than two cores, at times by so little that no request reaches its timeout within the run.
  */
 
-import { present } from "../../src/base/assert.js";
-import { MINUTE } from "../../src/base/units/time.js";
-import { runModel, tablesOf } from "../../src/cluster/simulate.js";
-import { recoveryTimeOf, rowsOf, wasDownBefore } from "../../src/outages/recovery-time.js";
-import { trialFactsOf } from "../../src/outages/trial-facts.js";
-import { Draft } from "../cluster/fuzz/combinations/draft.js";
-import { combinationOf } from "../cluster/fuzz/combinations/features.js";
-import { workloadOf } from "../cluster/load/busy-scenarios.js";
-import { compiledOf } from "../cluster/scenarios.js";
-import { type Finding, testLaw } from "./law.js";
+import { present } from "../../src/base/assert.ts";
+import { MINUTE } from "../../src/base/units/time.ts";
+import { runModel, tablesOf } from "../../src/cluster/simulate.ts";
+import { recoveryTimeOf, rowsOf, wasDownBefore } from "../../src/outages/recovery-time.ts";
+import { trialFactsOf } from "../../src/outages/trial-facts.ts";
+import { Draft } from "../cluster/fuzz/combinations/draft.ts";
+import { combinationOf } from "../cluster/fuzz/combinations/features.ts";
+import { workloadOf } from "../cluster/load/busy-scenarios.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
+import { type Finding, testLaw } from "./law.ts";
 
 const HEAVY = "deployment/default/heavy";
 const POOL = {

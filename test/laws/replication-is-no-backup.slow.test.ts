@@ -1,11 +1,11 @@
 /** Law 17: every replica copies a damage at once, so another replica or standby changes nothing of what is lost. */
 import { isDeepStrictEqual } from "node:util";
-import { present } from "../../src/base/assert.js";
-import { simulate } from "../../src/cluster/simulate.js";
-import { addDamagedData } from "../cluster/fuzz/combinations/damaged-data.js";
-import { Draft } from "../cluster/fuzz/combinations/draft.js";
-import { compiledOf } from "../cluster/scenarios.js";
-import { testLaw } from "./law.js";
+import { present } from "../../src/base/assert.ts";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { addDamagedData } from "../cluster/fuzz/combinations/damaged-data.ts";
+import { Draft } from "../cluster/fuzz/combinations/draft.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
+import { testLaw } from "./law.ts";
 
 testLaw("another replica or standby without a delay changes no RPO of damaged data", {
   seeds: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12],

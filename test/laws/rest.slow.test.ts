@@ -1,18 +1,18 @@
 /** The two shortcuts of src/cluster/rest.ts, each against the run without it, on combinations without their timed features. */
 import { isDeepStrictEqual } from "node:util";
 import { vi } from "vitest";
-import { restTimesOf } from "../../src/assessment/challenge/trial-length.js";
-import type { Replication } from "../../src/base/metrics/replication.js";
-import { HOUR } from "../../src/base/units/time.js";
-import type { Model, RunOptions, ScenarioModel } from "../../src/cluster/model/model.js";
-import { Rest } from "../../src/cluster/rest.js";
-import { DATA_METRICS } from "../../src/experiments/runner/objectives.js";
-import { simulateCluster } from "../../src/experiments/runner/simulate-cluster.js";
-import { PLAIN_CONTEXT } from "../../src/experiments/runner/worker-messages.js";
-import { combinationOf } from "../cluster/fuzz/combinations/features.js";
-import { compiledOf } from "../cluster/scenarios.js";
-import { countWork } from "../work/count-work.js";
-import { testLaw } from "./law.js";
+import { restTimesOf } from "../../src/assessment/challenge/trial-length.ts";
+import type { Replication } from "../../src/base/metrics/replication.ts";
+import { HOUR } from "../../src/base/units/time.ts";
+import type { Model, RunOptions, ScenarioModel } from "../../src/cluster/model/model.ts";
+import { Rest } from "../../src/cluster/rest.ts";
+import { DATA_METRICS } from "../../src/experiments/runner/objectives.ts";
+import { simulateCluster } from "../../src/experiments/runner/simulate-cluster.ts";
+import { PLAIN_CONTEXT } from "../../src/experiments/runner/worker-messages.ts";
+import { combinationOf } from "../cluster/fuzz/combinations/features.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
+import { countWork } from "../work/count-work.ts";
+import { testLaw } from "./law.ts";
 
 /** With any of these, a cluster takes neither shortcut, so that the laws would have nothing to decide. */
 const TIMED_FEATURES = [

@@ -6,12 +6,12 @@
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { afterAll } from "vitest";
-import { statusOf } from "../../src/assessment/label.js";
-import { assess, type ExperimentDetails } from "../../src/index.js";
-import { Workspace } from "../app/cli/harness.js";
-import { limitSamples } from "../assessment/challenge/few-samples.js";
-import { combinationOf } from "../cluster/fuzz/combinations/features.js";
-import { testLaw } from "./law.js";
+import { statusOf } from "../../src/assessment/label.ts";
+import { assess, type ExperimentDetails } from "../../src/index.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { limitSamples } from "../assessment/challenge/few-samples.ts";
+import { combinationOf } from "../cluster/fuzz/combinations/features.ts";
+import { testLaw } from "./law.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -3,13 +3,13 @@
  * so the objective of `s0` is in doubt exactly if a chain of names leads from `s0` to that one.
  */
 
-import { RandomStreams, shuffled } from "../../src/engine/random.js";
-import { limitSamples } from "../assessment/challenge/few-samples.js";
-import { resultOf, specOf, spread, ZONE } from "../assessment/challenge/support.js";
-import { STARTS_IN_A } from "../assessment/simplifications/simplification-cases.js";
-import { app } from "../outages/company.js";
-import { pod } from "../scenario/evidence/objects.js";
-import { type Finding, testLaw } from "./law.js";
+import { RandomStreams, shuffled } from "../../src/engine/random.ts";
+import { limitSamples } from "../assessment/challenge/few-samples.ts";
+import { resultOf, specOf, spread, ZONE } from "../assessment/challenge/support.ts";
+import { STARTS_IN_A } from "../assessment/simplifications/simplification-cases.ts";
+import { app } from "../outages/company.ts";
+import { pod } from "../scenario/evidence/objects.ts";
+import { type Finding, testLaw } from "./law.ts";
 
 const SERVICES = ["s0", "s1", "s2", "s3", "s4"];
 const SINGLE = "s4";

@@ -1,10 +1,10 @@
 /** Law 9. The generated objectives are far from any recovery time, so only a placement can decide them. */
 
-import { isAtRisk } from "../../src/assessment/exit-code.js";
-import { fails } from "../../src/assessment/label.js";
-import { centreLosses, companyOf, plainMisses } from "../assessment/challenge/companies.js";
-import { resultOf } from "../assessment/challenge/support.js";
-import { testLaw } from "./law.js";
+import { isAtRisk } from "../../src/assessment/exit-code.ts";
+import { fails } from "../../src/assessment/label.ts";
+import { centreLosses, companyOf, plainMisses } from "../assessment/challenge/companies.ts";
+import { resultOf } from "../assessment/challenge/support.ts";
+import { testLaw } from "./law.ts";
 
 const SEEDS = 60;
 

@@ -2,11 +2,11 @@
  * Law 12 for add-ons. Consecutive seeds take the facts in turn. An input decides something if its run differs from that of a
  * scenario which neither shows nor states the fact.
  */
-import { present } from "../../src/base/assert.js";
-import { isDeepEqual } from "../../src/base/units/plain-data.js";
-import { simulate } from "../../src/cluster/simulate.js";
-import { Draft } from "../cluster/fuzz/combinations/draft.js";
-import { app, company } from "../outages/company.js";
+import { present } from "../../src/base/assert.ts";
+import { isDeepEqual } from "../../src/base/units/plain-data.ts";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { Draft } from "../cluster/fuzz/combinations/draft.ts";
+import { app, company } from "../outages/company.ts";
 import {
   exposed,
   inZones,
@@ -14,8 +14,8 @@ import {
   metalLb,
   object,
   withPodAnnotations,
-} from "../scenario/evidence/objects.js";
-import { type Finding, testLaw } from "./law.js";
+} from "../scenario/evidence/objects.ts";
+import { type Finding, testLaw } from "./law.ts";
 
 interface Input {
   readonly objects: readonly object[];

@@ -3,11 +3,11 @@
  *
  * Consecutive seeds take the facts in turn. An input decides something if another statement changes the run.
  */
-import { present } from "../../src/base/assert.js";
-import { isDeepEqual } from "../../src/base/units/plain-data.js";
-import { simulate } from "../../src/cluster/simulate.js";
-import { LONGHORN_DELETION_POLICIES } from "../../src/kube/api/storage.js";
-import { Draft } from "../cluster/fuzz/combinations/draft.js";
+import { present } from "../../src/base/assert.ts";
+import { isDeepEqual } from "../../src/base/units/plain-data.ts";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { LONGHORN_DELETION_POLICIES } from "../../src/kube/api/storage.ts";
+import { Draft } from "../cluster/fuzz/combinations/draft.ts";
 import {
   claim,
   defaultSetting,
@@ -15,9 +15,9 @@ import {
   longhornClass,
   MOUNT,
   setting,
-} from "../cluster/volumes/longhorn-objects.js";
-import { app, company } from "../outages/company.js";
-import { type Finding, testLaw } from "./law.js";
+} from "../cluster/volumes/longhorn-objects.ts";
+import { app, company } from "../outages/company.ts";
+import { type Finding, testLaw } from "./law.ts";
 
 interface Fact {
   readonly objects: readonly object[];

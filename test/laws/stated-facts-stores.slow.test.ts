@@ -1,10 +1,10 @@
 /** Law 12 for stores. Consecutive seeds take the facts in turn. The failure and the size of the cluster are random. */
 import { isDeepStrictEqual } from "node:util";
-import { present } from "../../src/base/assert.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { resultOf, rto, specOf } from "../assessment/challenge/support.js";
-import { client, DB, STORE_FACTS, strimzi } from "../scenario/applications/stores.js";
-import { testLaw } from "./law.js";
+import { present } from "../../src/base/assert.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { resultOf, rto, specOf } from "../assessment/challenge/support.ts";
+import { client, DB, STORE_FACTS, strimzi } from "../scenario/applications/stores.ts";
+import { testLaw } from "./law.ts";
 
 interface Fact {
   readonly objects: readonly object[];

@@ -4,14 +4,14 @@
  * Consecutive seeds take the facts about the path of a request in turn. No field states that a port has no endpoints, so
  * that Service is compared with one that selects no pod. An input decides something if the fact changes the run.
  */
-import { present } from "../../src/base/assert.js";
-import type { SimplificationName } from "../../src/base/simplification-names.js";
-import { isDeepEqual } from "../../src/base/units/plain-data.js";
-import { simulate } from "../../src/cluster/simulate.js";
-import { Draft } from "../cluster/fuzz/combinations/draft.js";
-import { app, company } from "../outages/company.js";
-import { configMap, ingress, pod } from "../scenario/evidence/objects.js";
-import { type Finding, testLaw } from "./law.js";
+import { present } from "../../src/base/assert.ts";
+import type { SimplificationName } from "../../src/base/simplification-names.ts";
+import { isDeepEqual } from "../../src/base/units/plain-data.ts";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { Draft } from "../cluster/fuzz/combinations/draft.ts";
+import { app, company } from "../outages/company.ts";
+import { configMap, ingress, pod } from "../scenario/evidence/objects.ts";
+import { type Finding, testLaw } from "./law.ts";
 
 interface Input {
   readonly objects: readonly object[];

@@ -2,10 +2,10 @@
  * Law 16 for runbooks: a step acts, is refused, or is recorded as not needed. Each random combination is checked for it.
  * The inputs here have only runbooks and failures, so that many steps meet a state in which they have nothing to do.
  */
-import { combinationOf, FEATURES } from "../cluster/fuzz/combinations/features.js";
-import { unfoundedOutcomes } from "../cluster/fuzz/combinations/step-effects.js";
-import { compiledOf } from "../cluster/scenarios.js";
-import { testLaw } from "./law.js";
+import { combinationOf, FEATURES } from "../cluster/fuzz/combinations/features.ts";
+import { unfoundedOutcomes } from "../cluster/fuzz/combinations/step-effects.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
+import { testLaw } from "./law.ts";
 
 const FAILURES = ["powerLoss", "failure"];
 const RUNBOOKS = [

@@ -5,12 +5,12 @@
  * objectives would be missed with that failure among their own.
  */
 
-import { present } from "../../src/base/assert.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { centreLosses, companyOf } from "../assessment/challenge/companies.js";
-import { resultOf, rto, specOf } from "../assessment/challenge/support.js";
-import { app } from "../outages/company.js";
-import { testLaw } from "./law.js";
+import { present } from "../../src/base/assert.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { centreLosses, companyOf } from "../assessment/challenge/companies.ts";
+import { resultOf, rto, specOf } from "../assessment/challenge/support.ts";
+import { app } from "../outages/company.ts";
+import { testLaw } from "./law.ts";
 
 testLaw("a failure in runs of its own that no objective covers changes no label", {
   seeds: [1, 2],

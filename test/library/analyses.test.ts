@@ -10,8 +10,8 @@ import {
   planCapacity,
   scheduleSnapshot,
   validateFiles,
-} from "../../src/index.js";
-import { deployment, Workspace } from "../app/cli/harness.js";
+} from "../../src/index.ts";
+import { deployment, Workspace } from "../app/cli/harness.ts";
 
 const shop = new Workspace();
 afterAll(() => shop.remove());

@@ -1,9 +1,9 @@
 /** Tests the objects that a program gets from the library and passes back to it. */
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import * as library from "../../src/index.js";
-import { deployment, Workspace } from "../app/cli/harness.js";
+import { present } from "../../src/base/assert.ts";
+import * as library from "../../src/index.ts";
+import { deployment, Workspace } from "../app/cli/harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,18 +1,18 @@
 /** The copies of earlier releases lack `dnsPolicy`, and new copies find Services if their originals do. */
 import { describe, expect, it } from "vitest";
-import { ANNOTATION_SNAPSHOT_TEMPLATE } from "../../src/kube/api/well-known.js";
-import type { FileSource } from "../../src/kube/read/files.js";
-import { readDocuments } from "../../src/kube/read/json-documents.js";
-import { readManifests } from "../../src/kube/read/manifests.js";
-import { Problems } from "../../src/kube/read/problems.js";
-import { REDUCED_NOTICE, reducedYaml } from "../../src/kube/read/reduce/reduce.js";
-import { templateStamp } from "../../src/kube/read/template-stamp.js";
-import { writeYaml } from "../../src/kube/read/yaml.js";
-import { readManifestYaml } from "../../src/kube/read/yaml-reader.js";
-import { isWorkload } from "../../src/kube/rules/workload-kinds.js";
-import { reducedCopy } from "../../src/scenario/init/piped.js";
-import { compiledOf } from "../cluster/scenarios.js";
-import { app } from "../outages/company.js";
+import { ANNOTATION_SNAPSHOT_TEMPLATE } from "../../src/kube/api/well-known.ts";
+import type { FileSource } from "../../src/kube/read/files.ts";
+import { readDocuments } from "../../src/kube/read/json-documents.ts";
+import { readManifests } from "../../src/kube/read/manifests.ts";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { REDUCED_NOTICE, reducedYaml } from "../../src/kube/read/reduce/reduce.ts";
+import { templateStamp } from "../../src/kube/read/template-stamp.ts";
+import { writeYaml } from "../../src/kube/read/yaml.ts";
+import { readManifestYaml } from "../../src/kube/read/yaml-reader.ts";
+import { isWorkload } from "../../src/kube/rules/workload-kinds.ts";
+import { reducedCopy } from "../../src/scenario/init/piped.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
+import { app } from "../outages/company.ts";
 
 const HOST = { hostNetwork: true };
 const web = (pod: object) => app("web", 1, { pod })[0] as { spec: { template: object } };

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { mayHaveFailed, storedOutcomes } from "../../src/assessment/choice/variants/stored-outcomes.js";
-import { isMinor } from "../../src/assessment/judgement/judge.js";
-import { migratedChallenge, type StoredChallenge } from "../../src/migration/study-shard.js";
-import { partly, WEB } from "../hand-made.js";
+import { mayHaveFailed, storedOutcomes } from "../../src/assessment/choice/variants/stored-outcomes.ts";
+import { isMinor } from "../../src/assessment/judgement/judge.ts";
+import { migratedChallenge, type StoredChallenge } from "../../src/migration/study-shard.ts";
+import { partly, WEB } from "../hand-made.ts";
 
 describe("the shard of a study from an earlier release", () => {
   it("has searched nothing that it does not list, and has simulated its fixes unless it says otherwise", () => {

@@ -1,19 +1,19 @@
 /** SEATRIAL_CHECK_SEEDS sets the number of generated clusters, and SEATRIAL_SEED the first seed. */
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { bestPlacement } from "../../src/check/trials/placement.js";
-import { setupOf } from "../../src/check/trials/setup.js";
-import { Simulator } from "../../src/check/trials/simulator.js";
-import { Trials } from "../../src/check/trials/trials.js";
-import { openScenario } from "../../src/experiments/input/open-scenario.js";
-import { compileWithFailures } from "../../src/outages/compile-failures.js";
-import type { FailureOutcome } from "../../src/outages/types.js";
-import { defaultProfile } from "../../src/policies/profiles.js";
-import { generateOutageScenario } from "../../tools/generators/outage-scenarios.js";
-import { Workspace } from "../app/cli/harness.js";
-import { jobsFor, seeds } from "../check/harness.js";
-import { outcomesOf } from "./trial-support.js";
+import { present } from "../../src/base/assert.ts";
+import { bestPlacement } from "../../src/check/trials/placement.ts";
+import { setupOf } from "../../src/check/trials/setup.ts";
+import { Simulator } from "../../src/check/trials/simulator.ts";
+import { Trials } from "../../src/check/trials/trials.ts";
+import { openScenario } from "../../src/experiments/input/open-scenario.ts";
+import { compileWithFailures } from "../../src/outages/compile-failures.ts";
+import type { FailureOutcome } from "../../src/outages/types.ts";
+import { defaultProfile } from "../../src/policies/profiles.ts";
+import { generateOutageScenario } from "../../tools/generators/outage-scenarios.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { jobsFor, seeds } from "../check/harness.ts";
+import { outcomesOf } from "./trial-support.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,7 +1,7 @@
 /** Tests that the text of a cause names its cluster exactly once. */
 import { expect, it } from "vitest";
-import type { Cause } from "../../src/base/metrics/causes.js";
-import { causeText, withCluster } from "../../src/report/phrases/roots.js";
+import type { Cause } from "../../src/base/metrics/causes.ts";
+import { causeText, withCluster } from "../../src/report/phrases/roots.ts";
 
 const LOST: Cause = { kind: "nodeFailure", object: "deployment/shop/web", effect: "direct", cluster: "dr" };
 const WHOLE: Cause = { ...LOST, detail: "in cluster dr", facts: { placeCluster: "dr" } };

@@ -1,20 +1,20 @@
 /** Tests the failure trials of scenarios with several clusters. */
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { openLayoutsExperiment } from "../../src/app/experiments/layouts.js";
-import { selects } from "../../src/base/failures/failure-selectors.js";
-import { MINUTE } from "../../src/base/units/time.js";
-import { openScenario } from "../../src/experiments/input/open-scenario.js";
-import { compileWithFailures } from "../../src/outages/compile-failures.js";
-import { nodeKinds } from "../../src/outages/equivalent-machines.js";
-import { settlingUs } from "../../src/outages/settling.js";
-import { trialFactsOf } from "../../src/outages/trial-facts.js";
-import { yearlySentences } from "../../src/report/recovery-text.js";
-import { classifyFailure } from "../../src/scenario/failure-classes.js";
-import { Workspace } from "../app/cli/harness.js";
-import { MAIN, STANDBY, twoClusters } from "../cluster/cluster-set/support.js";
-import { compiledOf } from "../cluster/scenarios.js";
-import { outcomesOf } from "./trial-support.js";
+import { openLayoutsExperiment } from "../../src/app/experiments/layouts.ts";
+import { selects } from "../../src/base/failures/failure-selectors.ts";
+import { MINUTE } from "../../src/base/units/time.ts";
+import { openScenario } from "../../src/experiments/input/open-scenario.ts";
+import { compileWithFailures } from "../../src/outages/compile-failures.ts";
+import { nodeKinds } from "../../src/outages/equivalent-machines.ts";
+import { settlingUs } from "../../src/outages/settling.ts";
+import { trialFactsOf } from "../../src/outages/trial-facts.ts";
+import { yearlySentences } from "../../src/report/recovery-text.ts";
+import { classifyFailure } from "../../src/scenario/failure-classes.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { MAIN, STANDBY, twoClusters } from "../cluster/cluster-set/support.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
+import { outcomesOf } from "./trial-support.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

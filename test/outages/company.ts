@@ -1,6 +1,6 @@
 /** Builds a scenario with three centres from a few settings. */
-import type { ScenarioModel } from "../../src/cluster/model/model.js";
-import { compiledOf } from "../cluster/scenarios.js";
+import type { ScenarioModel } from "../../src/cluster/model/model.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
 
 /** Returns a workload and its Service. */
 export function app(

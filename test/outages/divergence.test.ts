@@ -3,10 +3,10 @@
  * policies' scores.
  */
 import { describe, expect, it } from "vitest";
-import { firstDivergence } from "../../src/outages/divergence.js";
-import { divergenceLines } from "../../src/report/terminal/divergence.js";
-import { loadScenario } from "../../src/scenario/compile/compile.js";
-import { memory } from "../scenario/support.js";
+import { firstDivergence } from "../../src/outages/divergence.ts";
+import { divergenceLines } from "../../src/report/terminal/divergence.ts";
+import { loadScenario } from "../../src/scenario/compile/compile.ts";
+import { memory } from "../scenario/support.ts";
 
 const pod = (name: string, cpu: string): string =>
   `{ apiVersion: v1, kind: Pod, metadata: { name: ${name} }, spec: { containers: [{ name: c, image: i, resources: { requests: { cpu: "${cpu}" } } }] } }`;

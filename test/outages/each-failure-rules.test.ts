@@ -5,17 +5,17 @@ import {
   type FailureTargets,
   findWorst,
   type ScheduledFailure,
-} from "../../src/assessment/worst-case/failure-schedules.js";
-import { openScenario } from "../../src/experiments/input/open-scenario.js";
-import type { ScenarioOptions } from "../../src/experiments/input/options.js";
-import { formatProblem } from "../../src/kube/read/problems.js";
-import { compileWithFailures } from "../../src/outages/compile-failures.js";
-import { failuresToTry } from "../../src/outages/each-failure.js";
-import type { Survival } from "../../src/outages/survivals.js";
-import { Workspace } from "../app/cli/harness.js";
-import { seconds } from "../hand-made.js";
-import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
-import { company } from "./company.js";
+} from "../../src/assessment/worst-case/failure-schedules.ts";
+import { openScenario } from "../../src/experiments/input/open-scenario.ts";
+import type { ScenarioOptions } from "../../src/experiments/input/options.ts";
+import { formatProblem } from "../../src/kube/read/problems.ts";
+import { compileWithFailures } from "../../src/outages/compile-failures.ts";
+import { failuresToTry } from "../../src/outages/each-failure.ts";
+import type { Survival } from "../../src/outages/survivals.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { seconds } from "../hand-made.ts";
+import { nodePool, workloadOf, writeScenario } from "../small-scenario.ts";
+import { company } from "./company.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -2,14 +2,14 @@
 
 import { getHeapStatistics } from "node:v8";
 import { afterAll, describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { modelForRun } from "../../src/cluster/under-policy.js";
-import { checkSeriesMemory } from "../../src/experiments/execution/size-limits.js";
-import { openScenario } from "../../src/experiments/input/open-scenario.js";
-import type { ScenarioOptions } from "../../src/experiments/input/options.js";
-import { compileWithFailures } from "../../src/outages/compile-failures.js";
-import { Workspace } from "../app/cli/harness.js";
-import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
+import { present } from "../../src/base/assert.ts";
+import { modelForRun } from "../../src/cluster/under-policy.ts";
+import { checkSeriesMemory } from "../../src/experiments/execution/size-limits.ts";
+import { openScenario } from "../../src/experiments/input/open-scenario.ts";
+import type { ScenarioOptions } from "../../src/experiments/input/options.ts";
+import { compileWithFailures } from "../../src/outages/compile-failures.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { nodePool, workloadOf, writeScenario } from "../small-scenario.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -5,13 +5,13 @@
  * SEATRIAL_CASES sets the number of scenarios, and SEATRIAL_SEED the first seed.
  */
 import { expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { MINUTE } from "../../src/base/units/time.js";
-import type { Cluster } from "../../src/cluster/cluster.js";
-import { canContinue, continueRun } from "../../src/cluster/continue-run.js";
-import { runCluster, tablesOf } from "../../src/cluster/simulate.js";
-import { combinationOf } from "../cluster/fuzz/combinations/features.js";
-import { compiledOf } from "../cluster/scenarios.js";
+import { present } from "../../src/base/assert.ts";
+import { MINUTE } from "../../src/base/units/time.ts";
+import type { Cluster } from "../../src/cluster/cluster.ts";
+import { canContinue, continueRun } from "../../src/cluster/continue-run.ts";
+import { runCluster, tablesOf } from "../../src/cluster/simulate.ts";
+import { combinationOf } from "../cluster/fuzz/combinations/features.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
 
 const COUNT = Number(process.env.SEATRIAL_CASES ?? 2);
 const FIRST_SEED = Number(process.env.SEATRIAL_SEED ?? 1);

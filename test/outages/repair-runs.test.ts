@@ -1,8 +1,8 @@
 /** The shortcuts of the yearly downtime must save simulations and change no result. */
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { Cluster } from "../../src/cluster/cluster.js";
-import type { ScenarioModel } from "../../src/cluster/model/model.js";
-import { IN_CENTRE_A, runsOf, scenarioOf } from "./yearly-support.js";
+import { Cluster } from "../../src/cluster/cluster.ts";
+import type { ScenarioModel } from "../../src/cluster/model/model.ts";
+import { IN_CENTRE_A, runsOf, scenarioOf } from "./yearly-support.ts";
 
 const lost = (centre: string, timeToRepair: unknown = "4h"): object => ({
   name: `${centre}-lost`,

@@ -1,9 +1,9 @@
 import { writeFileSync } from "node:fs";
 import { afterAll, expect, it } from "vitest";
-import { Workspace } from "../app/cli/harness.js";
-import { simulateOneSeed } from "../capacity/one-seed.js";
-import { sentencesWith } from "../printed-text.js";
-import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
+import { Workspace } from "../app/cli/harness.ts";
+import { simulateOneSeed } from "../capacity/one-seed.ts";
+import { sentencesWith } from "../printed-text.ts";
+import { nodePool, workloadOf, writeScenario } from "../small-scenario.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

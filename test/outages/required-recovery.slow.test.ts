@@ -2,13 +2,13 @@
 
 import { readFileSync } from "node:fs";
 import { afterAll, describe, expect, it } from "vitest";
-import { findPlan } from "../../src/capacity/plan-capacity.js";
-import type { PlanOptions } from "../../src/capacity/plan-options.js";
-import { planAnswer } from "../../src/report/plan/answer.js";
-import { Workspace } from "../app/cli/harness.js";
-import { simulateOneSeed } from "../capacity/one-seed.js";
-import { sentencesWith } from "../printed-text.js";
-import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
+import { findPlan } from "../../src/capacity/plan-capacity.ts";
+import type { PlanOptions } from "../../src/capacity/plan-options.ts";
+import { planAnswer } from "../../src/report/plan/answer.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { simulateOneSeed } from "../capacity/one-seed.ts";
+import { sentencesWith } from "../printed-text.ts";
+import { nodePool, workloadOf, writeScenario } from "../small-scenario.ts";
 
 describe("spec.requirements", () => {
   const workspace = new Workspace();

@@ -2,15 +2,15 @@
 
 import { max, range } from "d3-array";
 import { expect, it } from "vitest";
-import type { Replication } from "../../src/base/metrics/replication.js";
-import { MINUTE, SECOND } from "../../src/base/units/time.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { simulateCluster } from "../../src/experiments/runner/simulate-cluster.js";
-import { PLAIN_CONTEXT } from "../../src/experiments/runner/worker-messages.js";
-import { failuresToTry } from "../../src/outages/each-failure.js";
-import { trialFactsOf } from "../../src/outages/trial-facts.js";
-import { selectionSentences } from "../../src/report/recovery-text.js";
-import { app, company } from "./company.js";
+import type { Replication } from "../../src/base/metrics/replication.ts";
+import { MINUTE, SECOND } from "../../src/base/units/time.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { simulateCluster } from "../../src/experiments/runner/simulate-cluster.ts";
+import { PLAIN_CONTEXT } from "../../src/experiments/runner/worker-messages.ts";
+import { failuresToTry } from "../../src/outages/each-failure.ts";
+import { trialFactsOf } from "../../src/outages/trial-facts.ts";
+import { selectionSentences } from "../../src/report/recovery-text.ts";
+import { app, company } from "./company.ts";
 
 const COUNT = Number(process.env.SEATRIAL_CASES ?? 1);
 const FIRST_SEED = Number(process.env.SEATRIAL_SEED ?? 1);

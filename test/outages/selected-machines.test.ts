@@ -1,15 +1,15 @@
 import { mean, range, sum } from "d3-array";
 import { describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { MINUTE } from "../../src/base/units/time.js";
-import type { ScenarioModel } from "../../src/cluster/model/model.js";
-import { simulatedUntil } from "../../src/cluster/simulate.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import type { NodeOrRack } from "../../src/outages/equivalent-machines.js";
-import { lossScreening, type ScreenedHarm } from "../../src/outages/loss-screening.js";
-import { type RunBeforeFailure, selectMachines } from "../../src/outages/selected-machines.js";
-import { registryWith } from "../../src/policies/registry.js";
-import { app, company } from "./company.js";
+import { present } from "../../src/base/assert.ts";
+import { MINUTE } from "../../src/base/units/time.ts";
+import type { ScenarioModel } from "../../src/cluster/model/model.ts";
+import { simulatedUntil } from "../../src/cluster/simulate.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import type { NodeOrRack } from "../../src/outages/equivalent-machines.ts";
+import { lossScreening, type ScreenedHarm } from "../../src/outages/loss-screening.ts";
+import { type RunBeforeFailure, selectMachines } from "../../src/outages/selected-machines.ts";
+import { registryWith } from "../../src/policies/registry.ts";
+import { app, company } from "./company.ts";
 
 const NODES = range(100).map(
   (node): NodeOrRack => ({ target: { kind: "node", node }, name: `${node}`, nodes: [node] }),

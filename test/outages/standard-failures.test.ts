@@ -1,17 +1,17 @@
 import { describe, expect, it } from "vitest";
-import type { FailureTarget } from "../../src/base/failures/targets.js";
-import type { Model } from "../../src/cluster/model/model.js";
-import type { Node } from "../../src/kube/api/nodes.js";
+import type { FailureTarget } from "../../src/base/failures/targets.ts";
+import type { Model } from "../../src/cluster/model/model.ts";
+import type { Node } from "../../src/kube/api/nodes.ts";
 import {
   chooseMachines,
   type NodeOrRack,
   type NodesBeforeFailure,
   nodeKinds,
-} from "../../src/outages/equivalent-machines.js";
-import { getsHelp, settlingUs } from "../../src/outages/settling.js";
-import { standardFailures } from "../../src/outages/standard-failures.js";
-import { lossesOf } from "../../src/outages/survivals.js";
-import { trialFactsOf } from "../../src/outages/trial-facts.js";
+} from "../../src/outages/equivalent-machines.ts";
+import { getsHelp, settlingUs } from "../../src/outages/settling.ts";
+import { standardFailures } from "../../src/outages/standard-failures.ts";
+import { lossesOf } from "../../src/outages/survivals.ts";
+import { trialFactsOf } from "../../src/outages/trial-facts.ts";
 import {
   CONTROL_PLANE,
   constant,
@@ -22,7 +22,7 @@ import {
   partly,
   seconds,
   TOPOLOGY,
-} from "../hand-made.js";
+} from "../hand-made.ts";
 
 /** Each word is a node and names its workload. `-` is idle, `x` does not exist, and `db` has an identity. */
 function stateOf(text: string): NodesBeforeFailure {

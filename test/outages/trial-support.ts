@@ -1,11 +1,11 @@
 /** Tries failures in the test's own thread, and returns their typed outcomes. */
 
-import { recoveryTable } from "../../src/assessment/judgement/recovery-table.js";
-import { present } from "../../src/base/assert.js";
-import type { ScenarioModel } from "../../src/cluster/model/model.js";
-import { simulate } from "../../src/cluster/simulate.js";
-import { trialFactsOf } from "../../src/outages/trial-facts.js";
-import type { FailureOutcome } from "../../src/outages/types.js";
+import { recoveryTable } from "../../src/assessment/judgement/recovery-table.ts";
+import { present } from "../../src/base/assert.ts";
+import type { ScenarioModel } from "../../src/cluster/model/model.ts";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { trialFactsOf } from "../../src/outages/trial-facts.ts";
+import type { FailureOutcome } from "../../src/outages/types.ts";
 
 export function outcomesOf({
   model,

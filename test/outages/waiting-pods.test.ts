@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { resultOf, rto, specOf, spread, ZONE } from "../assessment/challenge/support.js";
-import { app } from "./company.js";
+import { resultOf, rto, specOf, spread, ZONE } from "../assessment/challenge/support.ts";
+import { app } from "./company.ts";
 
 const pod = spread("web", ZONE, "DoNotSchedule");
 const API = app("api", 3, { pod: spread("api", ZONE, "DoNotSchedule") });

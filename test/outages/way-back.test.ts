@@ -1,17 +1,17 @@
 import { describe, expect, it } from "vitest";
-import type { RunbookRun, RunbookStep } from "../../src/base/metrics/runbooks.js";
-import { lateLinksOf } from "../../src/cluster/failures/link-faults.js";
-import type { FailureModel } from "../../src/cluster/model/failures.js";
-import type { ActorModel, ActorStep } from "../../src/cluster/model/manual-actions.js";
-import type { OutageRun } from "../../src/outages/recovery-time.js";
-import { runbookTimesIn, untriedLateSteps } from "../../src/outages/slow-runbooks.js";
-import type { TrialFacts } from "../../src/outages/trial-facts.js";
-import type { FailureOutcome } from "../../src/outages/types.js";
-import { staysUnfenced, unfencedReturnsIn, untriedReturns } from "../../src/outages/unfenced-returns.js";
-import { untriedWaysBack, type WayBackFacts, waysBackIn } from "../../src/outages/way-back.js";
-import { wayBackRemedy } from "../../src/report/disaster-text.js";
-import { openedOf } from "../assessment/challenge/support.js";
-import { CITY_LOST, SCALE_STANDBY, twoSites } from "../cluster/manual-actions/runbook-support.js";
+import type { RunbookRun, RunbookStep } from "../../src/base/metrics/runbooks.ts";
+import { lateLinksOf } from "../../src/cluster/failures/link-faults.ts";
+import type { FailureModel } from "../../src/cluster/model/failures.ts";
+import type { ActorModel, ActorStep } from "../../src/cluster/model/manual-actions.ts";
+import type { OutageRun } from "../../src/outages/recovery-time.ts";
+import { runbookTimesIn, untriedLateSteps } from "../../src/outages/slow-runbooks.ts";
+import type { TrialFacts } from "../../src/outages/trial-facts.ts";
+import type { FailureOutcome } from "../../src/outages/types.ts";
+import { staysUnfenced, unfencedReturnsIn, untriedReturns } from "../../src/outages/unfenced-returns.ts";
+import { untriedWaysBack, type WayBackFacts, waysBackIn } from "../../src/outages/way-back.ts";
+import { wayBackRemedy } from "../../src/report/disaster-text.ts";
+import { openedOf } from "../assessment/challenge/support.ts";
+import { CITY_LOST, SCALE_STANDBY, twoSites } from "../cluster/manual-actions/runbook-support.ts";
 import {
   constant,
   DB,
@@ -21,7 +21,7 @@ import {
   partly,
   QUIET_RUN,
   seconds,
-} from "../hand-made.js";
+} from "../hand-made.ts";
 
 const METRO = [0, 1];
 const FOR = { repairUs: constant(seconds(300)) };

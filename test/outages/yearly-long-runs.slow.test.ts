@@ -3,10 +3,10 @@
  * keep that run short. `SEATRIAL_CASES` multiplies its length and the number of short runs.
  */
 import { describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { meanInterval } from "../../src/experiments/statistics/statistics.js";
-import { yearlyAvailability } from "../../src/outages/yearly.js";
-import { IN_CENTRE_A, ONE_PER_CENTRE, runsOf, SERVICE, type Setup, scenarioOf } from "./yearly-support.js";
+import { present } from "../../src/base/assert.ts";
+import { meanInterval } from "../../src/experiments/statistics/statistics.ts";
+import { yearlyAvailability } from "../../src/outages/yearly.ts";
+import { IN_CENTRE_A, ONE_PER_CENTRE, runsOf, SERVICE, type Setup, scenarioOf } from "./yearly-support.ts";
 
 const SCALE = Number(process.env.SEATRIAL_CASES ?? 1);
 /** The long run is divided into batches, whose means are nearly independent. */

@@ -1,12 +1,12 @@
 /** Small scenarios for the tests of the yearly availability. */
 
-import { present } from "../../src/base/assert.js";
-import type { Replication } from "../../src/base/metrics/replication.js";
-import type { ScenarioModel } from "../../src/cluster/model/model.js";
-import { simulateCluster } from "../../src/experiments/runner/simulate-cluster.js";
-import { PLAIN_CONTEXT } from "../../src/experiments/runner/worker-messages.js";
-import { loadScenario } from "../../src/scenario/compile/compile.js";
-import { memory, messages } from "../scenario/support.js";
+import { present } from "../../src/base/assert.ts";
+import type { Replication } from "../../src/base/metrics/replication.ts";
+import type { ScenarioModel } from "../../src/cluster/model/model.ts";
+import { simulateCluster } from "../../src/experiments/runner/simulate-cluster.ts";
+import { PLAIN_CONTEXT } from "../../src/experiments/runner/worker-messages.ts";
+import { loadScenario } from "../../src/scenario/compile/compile.ts";
+import { memory, messages } from "../scenario/support.ts";
 
 export const SERVICE = "service/default/app";
 

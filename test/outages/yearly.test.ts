@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import { recoveryTable } from "../../src/assessment/judgement/recovery-table.js";
-import { present } from "../../src/base/assert.js";
-import type { ScenarioModel } from "../../src/cluster/model/model.js";
-import { separateFailuresOf } from "../../src/experiments/statistics/failure-runs.js";
-import { RECOVERY_COLUMNS, recoveryCsvRows } from "../../src/outages/recovery-csv.js";
-import type { RecoveryTable } from "../../src/outages/types.js";
-import { yearlyAvailability } from "../../src/outages/yearly.js";
-import { availabilityText, rtoCell, yearlyCell, yearlySentences } from "../../src/report/recovery-text.js";
-import { trialFacts } from "../hand-made.js";
-import { IN_CENTRE_A, ONE_PER_CENTRE, runsOf, SERVICE, type Setup, scenarioOf } from "./yearly-support.js";
+import { recoveryTable } from "../../src/assessment/judgement/recovery-table.ts";
+import { present } from "../../src/base/assert.ts";
+import type { ScenarioModel } from "../../src/cluster/model/model.ts";
+import { separateFailuresOf } from "../../src/experiments/statistics/failure-runs.ts";
+import { RECOVERY_COLUMNS, recoveryCsvRows } from "../../src/outages/recovery-csv.ts";
+import type { RecoveryTable } from "../../src/outages/types.ts";
+import { yearlyAvailability } from "../../src/outages/yearly.ts";
+import { availabilityText, rtoCell, yearlyCell, yearlySentences } from "../../src/report/recovery-text.ts";
+import { trialFacts } from "../hand-made.ts";
+import { IN_CENTRE_A, ONE_PER_CENTRE, runsOf, SERVICE, type Setup, scenarioOf } from "./yearly-support.ts";
 
 const YEAR = 365 * 86_400;
 const NODE_OF_APP = { kind: "power", scope: { nodeOf: "deployment/default/app" }, at: "3m" };

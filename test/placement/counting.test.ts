@@ -1,9 +1,9 @@
 /** A proof by counting is compared with a search over all placements of the other pods. */
 import { range } from "d3-array";
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../src/engine/random.js";
-import { Counting } from "../../src/placement/counting.js";
-import { clusterOf, type Json, nodeJson, objectsOf, type PodJson, podJson } from "../snapshot/support.js";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { Counting } from "../../src/placement/counting.ts";
+import { clusterOf, type Json, nodeJson, objectsOf, type PodJson, podJson } from "../snapshot/support.ts";
 
 type Amounts = readonly [cpu: number, memoryGi: number];
 

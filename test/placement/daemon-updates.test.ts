@@ -1,12 +1,12 @@
 /** Tests that the pods of an updated DaemonSet are preempted first, in a rehearsal and in a run. */
 import { expect, it } from "vitest";
-import { MINUTE } from "../../src/base/units/time.js";
-import { preemptedDaemons } from "../../src/placement/sampling/daemon-updates.js";
-import { canHave, HISTORIES } from "../../src/placement/sampling/histories.js";
-import { specOf, textOf } from "../assessment/challenge/support.js";
-import { clusterOf, compiledOf } from "../cluster/scenarios.js";
-import { daemonDesign, HIGH } from "./history-designs.js";
-import { start } from "./started.js";
+import { MINUTE } from "../../src/base/units/time.ts";
+import { preemptedDaemons } from "../../src/placement/sampling/daemon-updates.ts";
+import { canHave, HISTORIES } from "../../src/placement/sampling/histories.ts";
+import { specOf, textOf } from "../assessment/challenge/support.ts";
+import { clusterOf, compiledOf } from "../cluster/scenarios.ts";
+import { daemonDesign, HIGH } from "./history-designs.ts";
+import { start } from "./started.ts";
 
 const LOGS = "daemonset/default/logs";
 const NODES = { a: 1, b: 1 };

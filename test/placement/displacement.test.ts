@@ -1,19 +1,19 @@
 /** Tests that the simulation, `check`, `schedule --without-zone` and `plan` replace the same pods. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { MINUTE } from "../../src/base/units/time.js";
-import type { Model } from "../../src/cluster/model/model.js";
-import { objectsAt } from "../../src/cluster/store/objects-at.js";
-import { TAINT_UNREACHABLE } from "../../src/kube/api/well-known.js";
-import { Problems } from "../../src/kube/read/problems.js";
-import { PlanCluster } from "../../src/placement/pools/plan-cluster.js";
-import { scheduleAfterChanges } from "../../src/placement/schedule-after-changes.js";
-import { whatIf } from "../../src/placement/what-if.js";
-import { defaultProfile } from "../../src/policies/profiles.js";
-import { application } from "../check/fixes/applications.js";
-import { assessed } from "../check/harness.js";
-import { clusterOf, nodeJson, objectsOf, podJson } from "../snapshot/support.js";
-import { twoZones } from "../snapshot/two-zones.js";
+import { present } from "../../src/base/assert.ts";
+import { MINUTE } from "../../src/base/units/time.ts";
+import type { Model } from "../../src/cluster/model/model.ts";
+import { objectsAt } from "../../src/cluster/store/objects-at.ts";
+import { TAINT_UNREACHABLE } from "../../src/kube/api/well-known.ts";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { PlanCluster } from "../../src/placement/pools/plan-cluster.ts";
+import { scheduleAfterChanges } from "../../src/placement/schedule-after-changes.ts";
+import { whatIf } from "../../src/placement/what-if.ts";
+import { defaultProfile } from "../../src/policies/profiles.ts";
+import { application } from "../check/fixes/applications.ts";
+import { assessed } from "../check/harness.ts";
+import { clusterOf, nodeJson, objectsOf, podJson } from "../snapshot/support.ts";
+import { twoZones } from "../snapshot/two-zones.ts";
 
 const ZONE = "topology.kubernetes.io/zone";
 const BRIEFLY =

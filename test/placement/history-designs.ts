@@ -1,5 +1,5 @@
 /** The smallest designs in which the loss of a site, or the update of a DaemonSet, decides a later failure. */
-import { app } from "../outages/company.js";
+import { app } from "../outages/company.ts";
 
 const centre = (name: string) => ({
   name,

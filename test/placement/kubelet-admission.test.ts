@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { Problems } from "../../src/kube/read/problems.js";
-import { scheduleAfterChanges } from "../../src/placement/schedule-after-changes.js";
-import { type SnapshotChanges, whatIf } from "../../src/placement/what-if.js";
-import { Explainer } from "../../src/snapshot/explain.js";
-import { headroomFor } from "../../src/snapshot/headroom.js";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { scheduleAfterChanges } from "../../src/placement/schedule-after-changes.ts";
+import { type SnapshotChanges, whatIf } from "../../src/placement/what-if.ts";
+import { Explainer } from "../../src/snapshot/explain.ts";
+import { headroomFor } from "../../src/snapshot/headroom.ts";
 import {
   clusterOf,
   type Json,
@@ -12,7 +12,7 @@ import {
   objectsOf,
   type PodJson,
   podJson,
-} from "../snapshot/support.js";
+} from "../snapshot/support.ts";
 
 function schedule(items: readonly Json[], changes: SnapshotChanges) {
   const changed = whatIf(objectsOf([...items, nodeJson("spare", { zone: "b" })]), changes, new Problems());

@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, it } from "vitest";
-import { Workspace } from "../app/cli/harness.js";
-import { container, listOf, ownerOf } from "../capacity/snapshots.js";
-import { nodeJson, podJson } from "../snapshot/support.js";
+import { Workspace } from "../app/cli/harness.ts";
+import { container, listOf, ownerOf } from "../capacity/snapshots.ts";
+import { nodeJson, podJson } from "../snapshot/support.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

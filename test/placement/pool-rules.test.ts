@@ -1,16 +1,16 @@
 /** Tests the parts of a plan's placement on hand-made clusters. */
 
 import { describe, expect, it } from "vitest";
-import { keepingBarePods } from "../../src/placement/after-loss.js";
-import { EvenSpread } from "../../src/placement/pools/even-spread.js";
-import type { LossRules } from "../../src/placement/pools/hard-cases.js";
-import { type PendingRuleOptions, PendingRules } from "../../src/placement/pools/pending-pods.js";
-import { poolNodes, poolsOf } from "../../src/placement/pools/pool-nodes.js";
-import { rareShortfall } from "../../src/placement/pools/spare-slots.js";
-import { schedulePending } from "../../src/placement/schedule.js";
-import { LABEL_RACK } from "../../src/topology/topology.js";
-import { type Partly, partly, TOPOLOGY } from "../hand-made.js";
-import { clusterOf, nodeJson, objectsOf, podJson } from "../snapshot/support.js";
+import { keepingBarePods } from "../../src/placement/after-loss.ts";
+import { EvenSpread } from "../../src/placement/pools/even-spread.ts";
+import type { LossRules } from "../../src/placement/pools/hard-cases.ts";
+import { type PendingRuleOptions, PendingRules } from "../../src/placement/pools/pending-pods.ts";
+import { poolNodes, poolsOf } from "../../src/placement/pools/pool-nodes.ts";
+import { rareShortfall } from "../../src/placement/pools/spare-slots.ts";
+import { schedulePending } from "../../src/placement/schedule.ts";
+import { LABEL_RACK } from "../../src/topology/topology.ts";
+import { type Partly, partly, TOPOLOGY } from "../hand-made.ts";
+import { clusterOf, nodeJson, objectsOf, podJson } from "../snapshot/support.ts";
 
 /** Each list has the CPUs of the pods on one node with 4 CPUs. Pods of one size share a ReplicaSet. */
 function placed(...nodes: number[][]) {

@@ -1,11 +1,11 @@
 /** Tests which losses are races for the last free capacity. Two nodes have 8 CPUs each, and that of centre a is lost. */
 import { expect, it } from "vitest";
-import { type CountedPods, NO_COUNTED_PODS, RACE_WINS } from "../../src/placement/sampling/races.js";
-import { samplingSteps } from "../../src/placement/sampling/samples.js";
-import { shortagesOf } from "../../src/placement/sampling/shortages.js";
-import { HOST, ZONE } from "../assessment/challenge/support.js";
-import { sizedWorkload, workloadOf } from "../small-scenario.js";
-import { start } from "./started.js";
+import { type CountedPods, NO_COUNTED_PODS, RACE_WINS } from "../../src/placement/sampling/races.ts";
+import { samplingSteps } from "../../src/placement/sampling/samples.ts";
+import { shortagesOf } from "../../src/placement/sampling/shortages.ts";
+import { HOST, ZONE } from "../assessment/challenge/support.ts";
+import { sizedWorkload, workloadOf } from "../small-scenario.ts";
+import { start } from "./started.ts";
 
 const [WEB, WORKER] = ["deployment/default/web", "deployment/default/worker"];
 const [A, B] = ["a-w-0", "b-w-0"];

@@ -1,9 +1,9 @@
 /** Tests the sampled placements of a policy that fills one node after another. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { samplingSteps } from "../../src/placement/sampling/samples.js";
-import { app } from "../outages/company.js";
-import { start } from "./started.js";
+import { present } from "../../src/base/assert.ts";
+import { samplingSteps } from "../../src/placement/sampling/samples.ts";
+import { app } from "../outages/company.ts";
+import { start } from "./started.ts";
 
 const WEB = "deployment/default/web";
 const THREE_ZONES = { a: 1, b: 1, c: 1 };

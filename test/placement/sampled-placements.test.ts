@@ -1,13 +1,13 @@
 /** Tests the sampling of placements on clusters of a few nodes with 8 CPUs each. Only their start is simulated. */
 
 import { describe, expect, it } from "vitest";
-import { settleDescheduler } from "../../src/placement/sampling/descheduling.js";
-import { actualPlacement, samplingSteps, simplestFirst } from "../../src/placement/sampling/samples.js";
-import { drainsWithLosses, shortagesOf } from "../../src/placement/sampling/shortages.js";
-import { HOST, spread, ZONE } from "../assessment/challenge/support.js";
-import { modelWith } from "../hand-made.js";
-import { app } from "../outages/company.js";
-import { start } from "./started.js";
+import { settleDescheduler } from "../../src/placement/sampling/descheduling.ts";
+import { actualPlacement, samplingSteps, simplestFirst } from "../../src/placement/sampling/samples.ts";
+import { drainsWithLosses, shortagesOf } from "../../src/placement/sampling/shortages.ts";
+import { HOST, spread, ZONE } from "../assessment/challenge/support.ts";
+import { modelWith } from "../hand-made.ts";
+import { app } from "../outages/company.ts";
+import { start } from "./started.ts";
 
 const [WEB, DB] = ["deployment/default/web", "statefulset/default/db"];
 const THREE_ZONES = { a: 1, b: 1, c: 1 };

@@ -1,13 +1,13 @@
 import { expect, it } from "vitest";
-import { type ApplicationModel, ROLES } from "../../src/cluster/applications/rules/model.js";
-import { RandomStreams } from "../../src/engine/random.js";
+import { type ApplicationModel, ROLES } from "../../src/cluster/applications/rules/model.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
 import {
   type AssignedRoles,
   firstRoles,
   type RoleMember,
   rolesAfterAbsence,
-} from "../../src/placement/sampling/roles.js";
-import { type Partly, partly } from "../hand-made.js";
+} from "../../src/placement/sampling/roles.ts";
+import { type Partly, partly } from "../hand-made.ts";
 
 const member = (key: string): RoleMember => ({
   key,

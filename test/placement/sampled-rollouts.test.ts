@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { RandomStreams } from "../../src/engine/random.js";
-import { HISTORIES } from "../../src/placement/sampling/histories.js";
-import { partly } from "../hand-made.js";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { HISTORIES } from "../../src/placement/sampling/histories.ts";
+import { partly } from "../hand-made.ts";
 
 // A digit is a new pod, `-` the deletion of an old one, and `.` a pass of the scheduler.
 it.each([

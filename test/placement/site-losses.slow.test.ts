@@ -1,14 +1,14 @@
 /** Tests which repairs of a site a scenario states, and where they leave the pods. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { canHave, HISTORIES } from "../../src/placement/sampling/histories.js";
-import { withSimulatedRepairs } from "../../src/placement/sampling/simulated-repairs.js";
-import { loseAndRepairSite } from "../../src/placement/sampling/site-loss.js";
-import { specOf, spread, textOf, ZONE } from "../assessment/challenge/support.js";
-import { compiledOf } from "../cluster/scenarios.js";
-import { app } from "../outages/company.js";
-import { TWO_SITES } from "./history-designs.js";
-import { start } from "./started.js";
+import { present } from "../../src/base/assert.ts";
+import { canHave, HISTORIES } from "../../src/placement/sampling/histories.ts";
+import { withSimulatedRepairs } from "../../src/placement/sampling/simulated-repairs.ts";
+import { loseAndRepairSite } from "../../src/placement/sampling/site-loss.ts";
+import { specOf, spread, textOf, ZONE } from "../assessment/challenge/support.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
+import { app } from "../outages/company.ts";
+import { TWO_SITES } from "./history-designs.ts";
+import { start } from "./started.ts";
 
 const [WEB, DB] = ["deployment/default/web", "statefulset/default/db"];
 const PODS = app("web", 3, { pod: spread("web", ZONE, "ScheduleAnyway") });

@@ -1,12 +1,12 @@
 import { range } from "d3-array";
 import { describe, expect, it, vi } from "vitest";
-import { RandomStreams } from "../../src/engine/random.js";
-import { afterLoss, type LostAndDrained } from "../../src/placement/after-loss.js";
-import type { PlacedPod, PlacementCluster } from "../../src/placement/cluster.js";
-import { inHardOrder } from "../../src/placement/orders.js";
-import { pendingPods, schedulePending } from "../../src/placement/schedule.js";
-import { smallLosses } from "../../src/placement/small-losses.js";
-import { clusterOf, type Json, nodeJson, objectsOf, type PodJson, podJson } from "../snapshot/support.js";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { afterLoss, type LostAndDrained } from "../../src/placement/after-loss.ts";
+import type { PlacedPod, PlacementCluster } from "../../src/placement/cluster.ts";
+import { inHardOrder } from "../../src/placement/orders.ts";
+import { pendingPods, schedulePending } from "../../src/placement/schedule.ts";
+import { smallLosses } from "../../src/placement/small-losses.ts";
+import { clusterOf, type Json, nodeJson, objectsOf, type PodJson, podJson } from "../snapshot/support.ts";
 
 /** Seed 20 is the first with harmless losses both with and without a copy. `npm run nightly` sets SEATRIAL_CASES. */
 const SEEDS = process.env.SEATRIAL_CASES ? range(Number(process.env.SEATRIAL_CASES)) : range(20, 25);

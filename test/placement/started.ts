@@ -1,10 +1,10 @@
-import { present } from "../../src/base/assert.js";
-import { Rehearsal } from "../../src/placement/sampling/rehearsal.js";
-import { type SampleOptions, startedIn } from "../../src/placement/sampling/samples.js";
-import { registryWith } from "../../src/policies/registry.js";
-import { specOf, textOf } from "../assessment/challenge/support.js";
-import { compiledOf } from "../cluster/scenarios.js";
-import { seconds } from "../hand-made.js";
+import { present } from "../../src/base/assert.ts";
+import { Rehearsal } from "../../src/placement/sampling/rehearsal.ts";
+import { type SampleOptions, startedIn } from "../../src/placement/sampling/samples.ts";
+import { registryWith } from "../../src/policies/registry.ts";
+import { specOf, textOf } from "../assessment/challenge/support.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
+import { seconds } from "../hand-made.ts";
 
 /** Simulates the start of a cluster whose nodes have 8 CPUs. `nodes` has their number in each centre. */
 export function start(

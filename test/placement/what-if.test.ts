@@ -3,11 +3,11 @@
  * adding a StatefulSet with volume claims, and counting how many more pods fit.
  */
 import { describe, expect, it } from "vitest";
-import { Problems } from "../../src/kube/read/problems.js";
-import { type ScheduledChanges, scheduleAfterChanges } from "../../src/placement/schedule-after-changes.js";
-import { type ChangedSnapshot, type SnapshotChanges, whatIf } from "../../src/placement/what-if.js";
-import { headroomFor } from "../../src/snapshot/headroom.js";
-import { clusterOf, type Json, nodeJson, objectsOf, podJson } from "../snapshot/support.js";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { type ScheduledChanges, scheduleAfterChanges } from "../../src/placement/schedule-after-changes.ts";
+import { type ChangedSnapshot, type SnapshotChanges, whatIf } from "../../src/placement/what-if.ts";
+import { headroomFor } from "../../src/snapshot/headroom.ts";
+import { clusterOf, type Json, nodeJson, objectsOf, podJson } from "../snapshot/support.ts";
 
 const ZONE = "topology.kubernetes.io/zone";
 

@@ -1,15 +1,15 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../src/engine/random.js";
-import { SchedulerCache } from "../../src/policies/framework/cache.js";
-import { compileNode } from "../../src/policies/framework/node.js";
-import { Overlay } from "../../src/policies/framework/overlay.js";
-import type { PodInfo } from "../../src/policies/framework/pod-info.js";
-import { CPU } from "../../src/policies/framework/resource-ids.js";
-import { ResourceTable } from "../../src/policies/framework/resources.js";
-import type { SchedulerView } from "../../src/policies/framework/view.js";
-import { gateOrNightly } from "../base/sample-size.js";
-import { type NodeFixture, type PodFixture, SmallFramework } from "./small-framework.js";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { SchedulerCache } from "../../src/policies/framework/cache.ts";
+import { compileNode } from "../../src/policies/framework/node.ts";
+import { Overlay } from "../../src/policies/framework/overlay.ts";
+import type { PodInfo } from "../../src/policies/framework/pod-info.ts";
+import { CPU } from "../../src/policies/framework/resource-ids.ts";
+import { ResourceTable } from "../../src/policies/framework/resources.ts";
+import type { SchedulerView } from "../../src/policies/framework/view.ts";
+import { gateOrNightly } from "../base/sample-size.ts";
+import { type NodeFixture, type PodFixture, SmallFramework } from "./small-framework.ts";
 
 const zone = (name: string, region = "r"): NodeFixture => ({
   labels: { "topology.kubernetes.io/zone": name, "topology.kubernetes.io/region": region },

@@ -4,27 +4,27 @@
  */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { fromWhole } from "../../src/base/units/quantity.js";
-import type { PodAffinityTerm, WeightedPodAffinityTerm } from "../../src/kube/api/affinity.js";
-import type { Volume } from "../../src/kube/api/pods.js";
-import type { Taint } from "../../src/kube/api/tolerations.js";
-import { type CompiledNode, compileNode } from "../../src/policies/framework/node.js";
-import { Overlay } from "../../src/policies/framework/overlay.js";
+import { fromWhole } from "../../src/base/units/quantity.ts";
+import type { PodAffinityTerm, WeightedPodAffinityTerm } from "../../src/kube/api/affinity.ts";
+import type { Volume } from "../../src/kube/api/pods.ts";
+import type { Taint } from "../../src/kube/api/tolerations.ts";
+import { type CompiledNode, compileNode } from "../../src/policies/framework/node.ts";
+import { Overlay } from "../../src/policies/framework/overlay.ts";
 import {
   type DependsOn,
   MAX_NODE_SCORE,
   type Plugin,
   type PluginFactory,
-} from "../../src/policies/framework/plugin.js";
-import type { PodInfo } from "../../src/policies/framework/pod-info.js";
-import type { SchedulerView } from "../../src/policies/framework/view.js";
-import { POLICY_REGISTRY } from "../../src/policies/registry.js";
-import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
-import { checkIncremental } from "./incremental.js";
-import { NAMESPACES, nodes, pods as podsWith } from "./random-clusters.js";
-import { affinity, SmallCluster, type TestNode, type TestPod } from "./small-cluster.js";
-import { SmallFramework, scoresOf, verdicts } from "./small-framework.js";
-import { claim, csiNode, storageClass, tableOf, volume, within } from "./small-volumes.js";
+} from "../../src/policies/framework/plugin.ts";
+import type { PodInfo } from "../../src/policies/framework/pod-info.ts";
+import type { SchedulerView } from "../../src/policies/framework/view.ts";
+import { POLICY_REGISTRY } from "../../src/policies/registry.ts";
+import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.ts";
+import { checkIncremental } from "./incremental.ts";
+import { NAMESPACES, nodes, pods as podsWith } from "./random-clusters.ts";
+import { affinity, SmallCluster, type TestNode, type TestPod } from "./small-cluster.ts";
+import { SmallFramework, scoresOf, verdicts } from "./small-framework.ts";
+import { claim, csiNode, storageClass, tableOf, volume, within } from "./small-volumes.ts";
 
 /**
  * Generates pods with random spread constraints, affinity terms, CPU requests, host ports, priorities and

@@ -1,31 +1,31 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../src/engine/random.js";
-import { compileLabelSelector } from "../../src/kube/api/selectors.js";
-import type { Decision } from "../../src/policies/framework/decision.js";
-import { SchedulingFramework } from "../../src/policies/framework/framework.js";
-import { Nominator } from "../../src/policies/framework/nominator.js";
-import type { Plugin, PluginFactory } from "../../src/policies/framework/plugin.js";
-import type { PodInfo } from "../../src/policies/framework/pod-info.js";
-import type { DisruptionBudget } from "../../src/policies/framework/post-filter.js";
-import type { ProfileSpec } from "../../src/policies/framework/profile-spec.js";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { compileLabelSelector } from "../../src/kube/api/selectors.ts";
+import type { Decision } from "../../src/policies/framework/decision.ts";
+import { SchedulingFramework } from "../../src/policies/framework/framework.ts";
+import { Nominator } from "../../src/policies/framework/nominator.ts";
+import type { Plugin, PluginFactory } from "../../src/policies/framework/plugin.ts";
+import type { PodInfo } from "../../src/policies/framework/pod-info.ts";
+import type { DisruptionBudget } from "../../src/policies/framework/post-filter.ts";
+import type { ProfileSpec } from "../../src/policies/framework/profile-spec.ts";
 import {
   type DryRun,
   defaultPreemption,
   dryRun,
   type PreemptionCandidate,
   pickOne,
-} from "../../src/policies/kubernetes/default-preemption.js";
-import { interPodAffinity } from "../../src/policies/kubernetes/inter-pod-affinity.js";
-import { nodeAffinity } from "../../src/policies/kubernetes/node-affinity.js";
-import { nodePorts } from "../../src/policies/kubernetes/node-ports.js";
-import { nodeResourcesFit } from "../../src/policies/kubernetes/node-resources-fit.js";
-import { podTopologySpread } from "../../src/policies/kubernetes/pod-topology-spread.js";
-import { taintToleration } from "../../src/policies/kubernetes/taint-toleration.js";
-import { VictimBudgets } from "../../src/policies/kubernetes/victim-budgets.js";
-import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
-import { gateOrNightly } from "../base/sample-size.js";
-import { NAMESPACES, nodes, pods } from "./random-clusters.js";
+} from "../../src/policies/kubernetes/default-preemption.ts";
+import { interPodAffinity } from "../../src/policies/kubernetes/inter-pod-affinity.ts";
+import { nodeAffinity } from "../../src/policies/kubernetes/node-affinity.ts";
+import { nodePorts } from "../../src/policies/kubernetes/node-ports.ts";
+import { nodeResourcesFit } from "../../src/policies/kubernetes/node-resources-fit.ts";
+import { podTopologySpread } from "../../src/policies/kubernetes/pod-topology-spread.ts";
+import { taintToleration } from "../../src/policies/kubernetes/taint-toleration.ts";
+import { VictimBudgets } from "../../src/policies/kubernetes/victim-budgets.ts";
+import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.ts";
+import { gateOrNightly } from "../base/sample-size.ts";
+import { NAMESPACES, nodes, pods } from "./random-clusters.ts";
 import {
   affinity,
   SmallCluster,
@@ -34,7 +34,7 @@ import {
   type TestNode,
   type TestPod,
   term,
-} from "./small-cluster.js";
+} from "./small-cluster.ts";
 
 const PLUGINS: readonly PluginFactory[] = [
   taintToleration,

@@ -1,5 +1,5 @@
 /** Short forms of the objects of Dynamic Resource Allocation. */
-import { type Json, podJson } from "../snapshot/support.js";
+import { type Json, podJson } from "../snapshot/support.ts";
 
 export const DRIVER = "gpu.example.com";
 const apiVersion = "resource.k8s.io/v1";

@@ -1,13 +1,13 @@
 /** Device allocation on snapshots. The recordings in tools/recordings/dra-1.34 cover the default features in depth. */
 import { describe, expect, it } from "vitest";
-import type { KubernetesVersion } from "../../src/kube/api/version.js";
-import { Problems } from "../../src/kube/read/problems.js";
-import type { PlacementCluster } from "../../src/placement/cluster.js";
-import { schedulePending } from "../../src/placement/schedule.js";
-import { type SnapshotChanges, whatIf } from "../../src/placement/what-if.js";
-import { defaultProfile } from "../../src/policies/profiles.js";
-import { Explainer } from "../../src/snapshot/explain.js";
-import { clusterOf, type Json, nodeJson, objectsOf, podJson } from "../snapshot/support.js";
+import type { KubernetesVersion } from "../../src/kube/api/version.ts";
+import { Problems } from "../../src/kube/read/problems.ts";
+import type { PlacementCluster } from "../../src/placement/cluster.ts";
+import { schedulePending } from "../../src/placement/schedule.ts";
+import { type SnapshotChanges, whatIf } from "../../src/placement/what-if.ts";
+import { defaultProfile } from "../../src/policies/profiles.ts";
+import { Explainer } from "../../src/snapshot/explain.ts";
+import { clusterOf, type Json, nodeJson, objectsOf, podJson } from "../snapshot/support.ts";
 import {
   claimingPod,
   claimJson,
@@ -17,7 +17,7 @@ import {
   sliceJson,
   templateJson,
   where,
-} from "./device-fixtures.js";
+} from "./device-fixtures.ts";
 
 function build(
   items: readonly Json[],

@@ -4,7 +4,7 @@
  * division.
  */
 import { describe, expect, it } from "vitest";
-import { leastAllocatedScore, mostAllocatedScore } from "../../src/policies/kubernetes/fit-scorers.js";
+import { leastAllocatedScore, mostAllocatedScore } from "../../src/policies/kubernetes/fit-scorers.ts";
 
 const ALLOCATABLE = 2 ** 53 - 1;
 

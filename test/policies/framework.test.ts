@@ -1,16 +1,16 @@
 import { describe, expect, it, vi } from "vitest";
-import { RandomStreams } from "../../src/engine/random.js";
-import { DryRunShortcuts } from "../../src/policies/fast/dry-run-shortcuts.js";
-import { FastScan } from "../../src/policies/fast/fast-scan.js";
-import type { Decision } from "../../src/policies/framework/decision.js";
-import { SchedulingFramework } from "../../src/policies/framework/framework.js";
-import type { PluginFactory } from "../../src/policies/framework/plugin.js";
-import type { PodInfo } from "../../src/policies/framework/pod-info.js";
-import { feasibleNodesToFind } from "../../src/policies/framework/sampling.js";
-import { definePolicy } from "../../src/policies/policy.js";
-import { defaultProfile } from "../../src/policies/profiles.js";
-import { registryWith } from "../../src/policies/registry.js";
-import { type NodeFixture, SmallFramework } from "./small-framework.js";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { DryRunShortcuts } from "../../src/policies/fast/dry-run-shortcuts.ts";
+import { FastScan } from "../../src/policies/fast/fast-scan.ts";
+import type { Decision } from "../../src/policies/framework/decision.ts";
+import { SchedulingFramework } from "../../src/policies/framework/framework.ts";
+import type { PluginFactory } from "../../src/policies/framework/plugin.ts";
+import type { PodInfo } from "../../src/policies/framework/pod-info.ts";
+import { feasibleNodesToFind } from "../../src/policies/framework/sampling.ts";
+import { definePolicy } from "../../src/policies/policy.ts";
+import { defaultProfile } from "../../src/policies/profiles.ts";
+import { registryWith } from "../../src/policies/registry.ts";
+import { type NodeFixture, SmallFramework } from "./small-framework.ts";
 
 function messageOf(decision: Decision): string {
   return decision.kind === "unschedulable" ? decision.message : `scheduled on ${decision.node}`;

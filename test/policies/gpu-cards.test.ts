@@ -3,9 +3,9 @@
  * the expected values are calculated by hand.
  */
 import { describe, expect, it } from "vitest";
-import { fitsCards, gpuDemandOf, leastFreeCards } from "../../src/policies/framework/gpu-cards.js";
-import { Fragmentation, typicalPodsOf } from "../../src/policies/research/gpu-cards/fragmentation.js";
-import { type NodeFixture, type PodFixture, SmallFramework } from "./small-framework.js";
+import { fitsCards, gpuDemandOf, leastFreeCards } from "../../src/policies/framework/gpu-cards.ts";
+import { Fragmentation, typicalPodsOf } from "../../src/policies/research/gpu-cards/fragmentation.ts";
+import { type NodeFixture, type PodFixture, SmallFramework } from "./small-framework.ts";
 
 const GPU = "alibabacloud.com/gpu-milli";
 const machine = (cpu: string, gpus: number): NodeFixture => ({

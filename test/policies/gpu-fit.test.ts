@@ -1,14 +1,14 @@
 /** What fits on the GPUs of a node is the same under every policy. Amounts are in thousandths of a GPU. */
 import { ok } from "node:assert/strict";
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../src/engine/random.js";
-import { GPU_MILLI } from "../../src/kube/api/well-known.js";
-import { DEFAULT_NODE_RESOURCES_FIT_ARGS } from "../../src/policies/args.js";
-import type { SchedulingFramework } from "../../src/policies/framework/framework.js";
-import type { PodInfo } from "../../src/policies/framework/pod-info.js";
-import { definePolicy } from "../../src/policies/policy.js";
-import { POLICY_REGISTRY } from "../../src/policies/registry.js";
-import { type FrameworkFixture, type PodFixture, SmallFramework } from "./small-framework.js";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { GPU_MILLI } from "../../src/kube/api/well-known.ts";
+import { DEFAULT_NODE_RESOURCES_FIT_ARGS } from "../../src/policies/args.ts";
+import type { SchedulingFramework } from "../../src/policies/framework/framework.ts";
+import type { PodInfo } from "../../src/policies/framework/pod-info.ts";
+import { definePolicy } from "../../src/policies/policy.ts";
+import { POLICY_REGISTRY } from "../../src/policies/registry.ts";
+import { type FrameworkFixture, type PodFixture, SmallFramework } from "./small-framework.ts";
 
 const machine = (gpus: number) => ({ allocatable: { cpu: "64", [GPU_MILLI]: String(1000 * gpus) } });
 const requesting = (milli: number, priority = 0): PodFixture => ({

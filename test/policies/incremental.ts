@@ -4,11 +4,11 @@
  */
 import * as fc from "fast-check";
 import { expect } from "vitest";
-import { Overlay } from "../../src/policies/framework/overlay.js";
-import type { Plugin, PluginFactory } from "../../src/policies/framework/plugin.js";
-import type { PodInfo } from "../../src/policies/framework/pod-info.js";
-import { NAMESPACES, nodes } from "./random-clusters.js";
-import { filterAll, SmallCluster, type TestNode, type TestPod } from "./small-cluster.js";
+import { Overlay } from "../../src/policies/framework/overlay.ts";
+import type { Plugin, PluginFactory } from "../../src/policies/framework/plugin.ts";
+import type { PodInfo } from "../../src/policies/framework/pod-info.ts";
+import { NAMESPACES, nodes } from "./random-clusters.ts";
+import { filterAll, SmallCluster, type TestNode, type TestPod } from "./small-cluster.ts";
 
 /**
  * One change to a node's pods. If `text` is set, the pod that it describes is added. Otherwise the node's pod

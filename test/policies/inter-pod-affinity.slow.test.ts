@@ -1,14 +1,14 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { PodAffinityTerm } from "../../src/kube/api/affinity.js";
-import type { Labels } from "../../src/kube/api/metadata.js";
-import { compileLabelSelector } from "../../src/kube/api/selectors.js";
-import type { InterPodAffinityArgs } from "../../src/policies/args.js";
-import { interPodAffinity } from "../../src/policies/kubernetes/inter-pod-affinity.js";
-import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
-import { gateOrNightly } from "../base/sample-size.js";
-import { checkIncremental } from "./incremental.js";
-import { affinities, NAMESPACES, nodes, pods } from "./random-clusters.js";
+import type { PodAffinityTerm } from "../../src/kube/api/affinity.ts";
+import type { Labels } from "../../src/kube/api/metadata.ts";
+import { compileLabelSelector } from "../../src/kube/api/selectors.ts";
+import type { InterPodAffinityArgs } from "../../src/policies/args.ts";
+import { interPodAffinity } from "../../src/policies/kubernetes/inter-pod-affinity.ts";
+import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.ts";
+import { gateOrNightly } from "../base/sample-size.ts";
+import { checkIncremental } from "./incremental.ts";
+import { affinities, NAMESPACES, nodes, pods } from "./random-clusters.ts";
 import {
   affinity,
   filterAll,
@@ -18,7 +18,7 @@ import {
   type TestNode,
   type TestPod,
   term,
-} from "./small-cluster.js";
+} from "./small-cluster.ts";
 
 const OK = "ok";
 // Verbatim from kube-scheduler.

@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { CPU } from "../../src/policies/framework/resource-ids.js";
-import { loadPolicy } from "../../src/policies/load.js";
-import { SmallFramework } from "./small-framework.js";
+import { CPU } from "../../src/policies/framework/resource-ids.ts";
+import { loadPolicy } from "../../src/policies/load.ts";
+import { SmallFramework } from "./small-framework.ts";
 
 /**
  * A temporary folder for the policy files. No parent folder has a node_modules, so the loader itself must

@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { simulate } from "../../src/cluster/simulate.js";
-import { loadPolicy } from "../../src/policies/load.js";
-import { registryWith } from "../../src/policies/registry.js";
-import { threeCentresScenario } from "../cluster/scenarios.js";
+import { present } from "../../src/base/assert.ts";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { loadPolicy } from "../../src/policies/load.ts";
+import { registryWith } from "../../src/policies/registry.ts";
+import { threeCentresScenario } from "../cluster/scenarios.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seatrial-located-"));
 afterAll(() => rmSync(folder, { recursive: true }));

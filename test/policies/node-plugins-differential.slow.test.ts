@@ -5,21 +5,21 @@
  */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { parseQuantity } from "../../src/base/units/quantity.js";
-import type { NodeAffinity, NodeSelectorRequirement, NodeSelectorTerm } from "../../src/kube/api/affinity.js";
-import type { Taint, Toleration } from "../../src/kube/api/tolerations.js";
-import type { ScoringStrategy } from "../../src/policies/args.js";
-import type { PluginFactory } from "../../src/policies/framework/plugin.js";
-import { imageLocality } from "../../src/policies/kubernetes/image-locality.js";
-import { nodeAffinity } from "../../src/policies/kubernetes/node-affinity.js";
-import { nodeName } from "../../src/policies/kubernetes/node-name.js";
-import { nodePorts } from "../../src/policies/kubernetes/node-ports.js";
-import { nodeResourcesBalancedAllocation } from "../../src/policies/kubernetes/node-resources-balanced-allocation.js";
-import { nodeResourcesFit } from "../../src/policies/kubernetes/node-resources-fit.js";
-import { nodeUnschedulable } from "../../src/policies/kubernetes/node-unschedulable.js";
-import { schedulingGates } from "../../src/policies/kubernetes/scheduling-gates.js";
-import { taintToleration } from "../../src/policies/kubernetes/taint-toleration.js";
-import { gateOrNightly } from "../base/sample-size.js";
+import { parseQuantity } from "../../src/base/units/quantity.ts";
+import type { NodeAffinity, NodeSelectorRequirement, NodeSelectorTerm } from "../../src/kube/api/affinity.ts";
+import type { Taint, Toleration } from "../../src/kube/api/tolerations.ts";
+import type { ScoringStrategy } from "../../src/policies/args.ts";
+import type { PluginFactory } from "../../src/policies/framework/plugin.ts";
+import { imageLocality } from "../../src/policies/kubernetes/image-locality.ts";
+import { nodeAffinity } from "../../src/policies/kubernetes/node-affinity.ts";
+import { nodeName } from "../../src/policies/kubernetes/node-name.ts";
+import { nodePorts } from "../../src/policies/kubernetes/node-ports.ts";
+import { nodeResourcesBalancedAllocation } from "../../src/policies/kubernetes/node-resources-balanced-allocation.ts";
+import { nodeResourcesFit } from "../../src/policies/kubernetes/node-resources-fit.ts";
+import { nodeUnschedulable } from "../../src/policies/kubernetes/node-unschedulable.ts";
+import { schedulingGates } from "../../src/policies/kubernetes/scheduling-gates.ts";
+import { taintToleration } from "../../src/policies/kubernetes/taint-toleration.ts";
+import { gateOrNightly } from "../base/sample-size.ts";
 import {
   type Amounts,
   type ContainerFixture,
@@ -28,7 +28,7 @@ import {
   SmallFramework,
   scoresOf,
   verdicts,
-} from "./small-framework.js";
+} from "./small-framework.ts";
 
 const SEED = 20_250_612;
 const RUNS = gateOrNightly(80, 200);

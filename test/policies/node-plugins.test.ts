@@ -2,21 +2,21 @@
  * Table tests of the plugins that read one pod and one node, with expected values calculated from the rules.
  */
 import { describe, expect, it } from "vitest";
-import type { NodeAffinity, NodeSelectorRequirement } from "../../src/kube/api/affinity.js";
-import type { Taint, Toleration } from "../../src/kube/api/tolerations.js";
-import type { NodeResourcesFitArgs, ScoringStrategy } from "../../src/policies/args.js";
-import type { PluginFactory } from "../../src/policies/framework/plugin.js";
-import { leastAllocatedScore, shapeScore } from "../../src/policies/kubernetes/fit-scorers.js";
-import { imageLocality } from "../../src/policies/kubernetes/image-locality.js";
-import { nodeAffinity } from "../../src/policies/kubernetes/node-affinity.js";
-import { nodeName } from "../../src/policies/kubernetes/node-name.js";
-import { nodePorts } from "../../src/policies/kubernetes/node-ports.js";
-import { nodeResourcesBalancedAllocation } from "../../src/policies/kubernetes/node-resources-balanced-allocation.js";
-import { nodeResourcesFit } from "../../src/policies/kubernetes/node-resources-fit.js";
-import { nodeUnschedulable } from "../../src/policies/kubernetes/node-unschedulable.js";
-import { comparePriority } from "../../src/policies/kubernetes/priority-sort.js";
-import { schedulingGates } from "../../src/policies/kubernetes/scheduling-gates.js";
-import { taintToleration } from "../../src/policies/kubernetes/taint-toleration.js";
+import type { NodeAffinity, NodeSelectorRequirement } from "../../src/kube/api/affinity.ts";
+import type { Taint, Toleration } from "../../src/kube/api/tolerations.ts";
+import type { NodeResourcesFitArgs, ScoringStrategy } from "../../src/policies/args.ts";
+import type { PluginFactory } from "../../src/policies/framework/plugin.ts";
+import { leastAllocatedScore, shapeScore } from "../../src/policies/kubernetes/fit-scorers.ts";
+import { imageLocality } from "../../src/policies/kubernetes/image-locality.ts";
+import { nodeAffinity } from "../../src/policies/kubernetes/node-affinity.ts";
+import { nodeName } from "../../src/policies/kubernetes/node-name.ts";
+import { nodePorts } from "../../src/policies/kubernetes/node-ports.ts";
+import { nodeResourcesBalancedAllocation } from "../../src/policies/kubernetes/node-resources-balanced-allocation.ts";
+import { nodeResourcesFit } from "../../src/policies/kubernetes/node-resources-fit.ts";
+import { nodeUnschedulable } from "../../src/policies/kubernetes/node-unschedulable.ts";
+import { comparePriority } from "../../src/policies/kubernetes/priority-sort.ts";
+import { schedulingGates } from "../../src/policies/kubernetes/scheduling-gates.ts";
+import { taintToleration } from "../../src/policies/kubernetes/taint-toleration.ts";
 import {
   type ContainerFixture,
   type NodeFixture,
@@ -24,7 +24,7 @@ import {
   SmallFramework,
   scoresOf,
   verdicts,
-} from "./small-framework.js";
+} from "./small-framework.ts";
 
 const OK = "ok";
 

@@ -1,16 +1,16 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { TopologySpreadConstraint } from "../../src/kube/api/affinity.js";
-import type { LabelSelector } from "../../src/kube/api/metadata.js";
-import { compileLabelSelector } from "../../src/kube/api/selectors.js";
-import { isTolerated, type Taint } from "../../src/kube/api/tolerations.js";
-import type { PodTopologySpreadArgs } from "../../src/policies/args.js";
-import { podTopologySpread } from "../../src/policies/kubernetes/pod-topology-spread.js";
-import { DomainCounts } from "../../src/policies/kubernetes/spread-filter.js";
-import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
-import { gateOrNightly } from "../base/sample-size.js";
-import { checkIncremental } from "./incremental.js";
-import { NAMESPACES, nodes, pods, spreadConstraints } from "./random-clusters.js";
+import type { TopologySpreadConstraint } from "../../src/kube/api/affinity.ts";
+import type { LabelSelector } from "../../src/kube/api/metadata.ts";
+import { compileLabelSelector } from "../../src/kube/api/selectors.ts";
+import { isTolerated, type Taint } from "../../src/kube/api/tolerations.ts";
+import type { PodTopologySpreadArgs } from "../../src/policies/args.ts";
+import { podTopologySpread } from "../../src/policies/kubernetes/pod-topology-spread.ts";
+import { DomainCounts } from "../../src/policies/kubernetes/spread-filter.ts";
+import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.ts";
+import { gateOrNightly } from "../base/sample-size.ts";
+import { checkIncremental } from "./incremental.ts";
+import { NAMESPACES, nodes, pods, spreadConstraints } from "./random-clusters.ts";
 import {
   filterAll,
   SmallCluster,
@@ -19,7 +19,7 @@ import {
   spreadOver,
   type TestNode,
   type TestPod,
-} from "./small-cluster.js";
+} from "./small-cluster.ts";
 
 const OK = "ok";
 // Verbatim from kube-scheduler.

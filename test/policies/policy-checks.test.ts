@@ -1,10 +1,10 @@
 /** Tests what `definePolicy` says about errors that a type checker would have found. */
 import { describe, expect, expectTypeOf, it } from "vitest";
-import { RandomStreams } from "../../src/engine/random.js";
-import { ResourceTable } from "../../src/policies/framework/resources.js";
-import { definePolicy } from "../../src/policies/policy.js";
-import { registryWith } from "../../src/policies/registry.js";
-import { withUnseededWarning } from "../../src/policies/unseeded.js";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { ResourceTable } from "../../src/policies/framework/resources.ts";
+import { definePolicy } from "../../src/policies/policy.ts";
+import { registryWith } from "../../src/policies/registry.ts";
+import { withUnseededWarning } from "../../src/policies/unseeded.ts";
 
 const context = { streams: new RandomStreams("checks"), resources: new ResourceTable() };
 const created = (fields: object, args?: object) =>

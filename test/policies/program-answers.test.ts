@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import type { PolicyJob } from "../../src/policies/framework/jobs.js";
+import type { PolicyJob } from "../../src/policies/framework/jobs.ts";
 import {
   readGreeting,
   readHolds,
   readJobs,
   readObject,
   readPlacements,
-} from "../../src/policies/programs/answers.js";
+} from "../../src/policies/programs/answers.ts";
 
 const JOBS = [{ id: 3 }, { id: 10 }] as PolicyJob[];
 const greeting = (fields: object) =>

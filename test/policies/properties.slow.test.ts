@@ -1,15 +1,15 @@
 /** Property tests of complete scheduling decisions with the default profile, on random clusters. */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../src/engine/random.js";
-import type { NodeDiagnosis } from "../../src/policies/framework/diagnosis.js";
-import { SchedulingFramework } from "../../src/policies/framework/framework.js";
-import { Nominator } from "../../src/policies/framework/nominator.js";
-import { defaultProfile } from "../../src/policies/profiles.js";
-import { registryWith } from "../../src/policies/registry.js";
-import { gateOrNightly } from "../base/sample-size.js";
-import { NAMESPACES, nodes, pods as podsWith } from "./random-clusters.js";
-import { SmallCluster, type TestNode, type TestPod, verdict } from "./small-cluster.js";
+import { RandomStreams } from "../../src/engine/random.ts";
+import type { NodeDiagnosis } from "../../src/policies/framework/diagnosis.ts";
+import { SchedulingFramework } from "../../src/policies/framework/framework.ts";
+import { Nominator } from "../../src/policies/framework/nominator.ts";
+import { defaultProfile } from "../../src/policies/profiles.ts";
+import { registryWith } from "../../src/policies/registry.ts";
+import { gateOrNightly } from "../base/sample-size.ts";
+import { NAMESPACES, nodes, pods as podsWith } from "./random-clusters.ts";
+import { SmallCluster, type TestNode, type TestPod, verdict } from "./small-cluster.ts";
 
 const SEED = 20_250_611;
 const RUNS = gateOrNightly(50, 200);

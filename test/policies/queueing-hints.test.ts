@@ -3,13 +3,13 @@
  * row per case.
  */
 import { describe, expect, it } from "vitest";
-import type { Taint } from "../../src/kube/api/tolerations.js";
-import type { ClusterEvent, QueueEvent } from "../../src/policies/framework/cluster-events.js";
-import { type CompiledNode, compileNode } from "../../src/policies/framework/node.js";
-import type { PodInfo } from "../../src/policies/framework/pod-info.js";
-import { ResourceTable } from "../../src/policies/framework/resources.js";
-import { affinity, SmallCluster, selector, spreadOver, type TestPod, term } from "./small-cluster.js";
-import { SmallFramework } from "./small-framework.js";
+import type { Taint } from "../../src/kube/api/tolerations.ts";
+import type { ClusterEvent, QueueEvent } from "../../src/policies/framework/cluster-events.ts";
+import { type CompiledNode, compileNode } from "../../src/policies/framework/node.ts";
+import type { PodInfo } from "../../src/policies/framework/pod-info.ts";
+import { ResourceTable } from "../../src/policies/framework/resources.ts";
+import { affinity, SmallCluster, selector, spreadOver, type TestPod, term } from "./small-cluster.ts";
+import { SmallFramework } from "./small-framework.ts";
 
 const small = new SmallFramework({ a: "1" });
 const framework = small.framework();

@@ -3,11 +3,11 @@
  * few labels and namespaces, so that selectors often match.
  */
 import * as fc from "fast-check";
-import type { Affinity, PodAffinityTerm, TopologySpreadConstraint } from "../../src/kube/api/affinity.js";
-import type { LabelSelector, Labels } from "../../src/kube/api/metadata.js";
-import type { Taint } from "../../src/kube/api/tolerations.js";
-import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
-import { affinity, type TestNode, type TestPod } from "./small-cluster.js";
+import type { Affinity, PodAffinityTerm, TopologySpreadConstraint } from "../../src/kube/api/affinity.ts";
+import type { LabelSelector, Labels } from "../../src/kube/api/metadata.ts";
+import type { Taint } from "../../src/kube/api/tolerations.ts";
+import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.ts";
+import { affinity, type TestNode, type TestPod } from "./small-cluster.ts";
 
 const RACK = "rack";
 

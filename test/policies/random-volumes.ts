@@ -1,12 +1,12 @@
 /** Generates random storage objects of every kind that scheduling reads. */
 
-import { RandomStreams } from "../../src/engine/random.js";
-import type { NodeSelectorRequirement, NodeSelectorTerm } from "../../src/kube/api/affinity.js";
-import type { PersistentVolume, PersistentVolumeClaim, VolumeObject } from "../../src/kube/api/storage.js";
-import { NO_PROVISIONER, SELECTED_NODE } from "../../src/policies/kubernetes/volume-claims.js";
-import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
-import { selector } from "./small-cluster.js";
-import { claim, csiNode, GIB, meta, storageClass, volume, within } from "./small-volumes.js";
+import { RandomStreams } from "../../src/engine/random.ts";
+import type { NodeSelectorRequirement, NodeSelectorTerm } from "../../src/kube/api/affinity.ts";
+import type { PersistentVolume, PersistentVolumeClaim, VolumeObject } from "../../src/kube/api/storage.ts";
+import { NO_PROVISIONER, SELECTED_NODE } from "../../src/policies/kubernetes/volume-claims.ts";
+import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.ts";
+import { selector } from "./small-cluster.ts";
+import { claim, csiNode, GIB, meta, storageClass, volume, within } from "./small-volumes.ts";
 
 const DRIVER = "csi.example.com";
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { CPU, MEMORY } from "../../src/policies/framework/resource-ids.js";
-import { ResourceTable } from "../../src/policies/framework/resources.js";
-import { compileShape, normalizedImageName } from "../../src/policies/framework/shape.js";
-import { type PodFixture, podSpec } from "./small-framework.js";
+import { CPU, MEMORY } from "../../src/policies/framework/resource-ids.ts";
+import { ResourceTable } from "../../src/policies/framework/resources.ts";
+import { compileShape, normalizedImageName } from "../../src/policies/framework/shape.ts";
+import { type PodFixture, podSpec } from "./small-framework.ts";
 
 function shapeOf(fixture: PodFixture) {
   const resources = new ResourceTable();

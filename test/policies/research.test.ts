@@ -3,8 +3,8 @@
  * The expected values are calculated by hand.
  */
 import { describe, expect, it } from "vitest";
-import { freeFractionAfter } from "../../src/policies/view-helpers.js";
-import { type NodeFixture, type PodFixture, SmallFramework } from "./small-framework.js";
+import { freeFractionAfter } from "../../src/policies/view-helpers.ts";
+import { type NodeFixture, type PodFixture, SmallFramework } from "./small-framework.ts";
 
 const gpuNode = (cpu: string, gpu: string): NodeFixture => ({
   allocatable: { cpu, memory: "0", "x.io/gpu": gpu },

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { RetryLimit } from "../../src/policies/framework/retry-limit.js";
+import { RetryLimit } from "../../src/policies/framework/retry-limit.ts";
 
 function poll(stepUs: number, aheadUs: readonly number[], passesPerJob = Number.POSITIVE_INFINITY): void {
   const limit = new RetryLimit();

@@ -1,13 +1,13 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { LabelSelectorRequirement } from "../../src/kube/api/metadata.js";
+import type { LabelSelectorRequirement } from "../../src/kube/api/metadata.ts";
 import {
   compileLabelSelector,
   compileMatchLabels,
   labelText,
   neededLabels,
-} from "../../src/kube/api/selectors.js";
-import { type Taint, type Toleration, toleratesTaint } from "../../src/kube/api/tolerations.js";
+} from "../../src/kube/api/selectors.ts";
+import { type Taint, type Toleration, toleratesTaint } from "../../src/kube/api/tolerations.ts";
 
 describe("a label selector", () => {
   const labels = { app: "web", tier: "front" };

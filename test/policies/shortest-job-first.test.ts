@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import type { PolicyJob } from "../../src/policies/framework/jobs.js";
-import { shortestJobFirst } from "../../src/policies/research/shortest-job-first.js";
-import { partly } from "../hand-made.js";
+import type { PolicyJob } from "../../src/policies/framework/jobs.ts";
+import { shortestJobFirst } from "../../src/policies/research/shortest-job-first.ts";
+import { partly } from "../hand-made.ts";
 
 const MODEST = partly<PolicyJob>({ priority: 0, requestedUs: 20, runTimeUs: 15 });
 const OVERSTATED = partly<PolicyJob>({ priority: 0, requestedUs: 50, runTimeUs: 5 });

@@ -1,25 +1,25 @@
 /** Builds small clusters from short descriptions, for tests of plugins that read more than one node. */
 
-import { parseQuantity } from "../../src/base/units/quantity.js";
-import { RandomStreams } from "../../src/engine/random.js";
+import { parseQuantity } from "../../src/base/units/quantity.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
 import type {
   Affinity,
   PodAffinityTerm,
   TopologySpreadConstraint,
   WeightedPodAffinityTerm,
-} from "../../src/kube/api/affinity.js";
-import type { LabelSelector, Labels } from "../../src/kube/api/metadata.js";
-import type { PodSpec, Volume } from "../../src/kube/api/pods.js";
-import type { Taint, Toleration } from "../../src/kube/api/tolerations.js";
-import { GPU_MILLI } from "../../src/kube/api/well-known.js";
-import { SchedulerCache } from "../../src/policies/framework/cache.js";
-import type { Rejection } from "../../src/policies/framework/decision.js";
-import { compileNode } from "../../src/policies/framework/node.js";
-import type { Plugin, PluginFactory } from "../../src/policies/framework/plugin.js";
-import type { LabelPredicate, PodInfo } from "../../src/policies/framework/pod-info.js";
-import { ResourceTable } from "../../src/policies/framework/resources.js";
-import { compileShape } from "../../src/policies/framework/shape.js";
-import type { SchedulerView } from "../../src/policies/framework/view.js";
+} from "../../src/kube/api/affinity.ts";
+import type { LabelSelector, Labels } from "../../src/kube/api/metadata.ts";
+import type { PodSpec, Volume } from "../../src/kube/api/pods.ts";
+import type { Taint, Toleration } from "../../src/kube/api/tolerations.ts";
+import { GPU_MILLI } from "../../src/kube/api/well-known.ts";
+import { SchedulerCache } from "../../src/policies/framework/cache.ts";
+import type { Rejection } from "../../src/policies/framework/decision.ts";
+import { compileNode } from "../../src/policies/framework/node.ts";
+import type { Plugin, PluginFactory } from "../../src/policies/framework/plugin.ts";
+import type { LabelPredicate, PodInfo } from "../../src/policies/framework/pod-info.ts";
+import { ResourceTable } from "../../src/policies/framework/resources.ts";
+import { compileShape } from "../../src/policies/framework/shape.ts";
+import type { SchedulerView } from "../../src/policies/framework/view.ts";
 
 /**
  * A short description of a pod for tests. The pod spec fields that it does not cover get the API server's

@@ -1,27 +1,27 @@
 /** Builds a scheduling framework over a few nodes and pods from short fixtures. */
 
-import { parseQuantity } from "../../src/base/units/quantity.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import type { Affinity } from "../../src/kube/api/affinity.js";
-import type { Container, ContainerPort } from "../../src/kube/api/containers.js";
-import type { Labels, ResourceList } from "../../src/kube/api/metadata.js";
-import type { ContainerImage } from "../../src/kube/api/nodes.js";
-import type { PodSpec } from "../../src/kube/api/pods.js";
-import type { Taint, Toleration } from "../../src/kube/api/tolerations.js";
-import { SchedulerCache } from "../../src/policies/framework/cache.js";
-import type { Rejection } from "../../src/policies/framework/decision.js";
-import { SchedulingFramework } from "../../src/policies/framework/framework.js";
-import { compileNode } from "../../src/policies/framework/node.js";
-import { Nominator } from "../../src/policies/framework/nominator.js";
-import { normalize } from "../../src/policies/framework/normalize.js";
-import type { Plugin, PluginFactory } from "../../src/policies/framework/plugin.js";
-import type { PodInfo } from "../../src/policies/framework/pod-info.js";
-import type { ProfileSpec } from "../../src/policies/framework/profile-spec.js";
-import { ResourceTable } from "../../src/policies/framework/resources.js";
-import { compileShape } from "../../src/policies/framework/shape.js";
-import type { SchedulerView } from "../../src/policies/framework/view.js";
-import { defaultProfile, withPolicy } from "../../src/policies/profiles.js";
-import { registryWith } from "../../src/policies/registry.js";
+import { parseQuantity } from "../../src/base/units/quantity.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import type { Affinity } from "../../src/kube/api/affinity.ts";
+import type { Container, ContainerPort } from "../../src/kube/api/containers.ts";
+import type { Labels, ResourceList } from "../../src/kube/api/metadata.ts";
+import type { ContainerImage } from "../../src/kube/api/nodes.ts";
+import type { PodSpec } from "../../src/kube/api/pods.ts";
+import type { Taint, Toleration } from "../../src/kube/api/tolerations.ts";
+import { SchedulerCache } from "../../src/policies/framework/cache.ts";
+import type { Rejection } from "../../src/policies/framework/decision.ts";
+import { SchedulingFramework } from "../../src/policies/framework/framework.ts";
+import { compileNode } from "../../src/policies/framework/node.ts";
+import { Nominator } from "../../src/policies/framework/nominator.ts";
+import { normalize } from "../../src/policies/framework/normalize.ts";
+import type { Plugin, PluginFactory } from "../../src/policies/framework/plugin.ts";
+import type { PodInfo } from "../../src/policies/framework/pod-info.ts";
+import type { ProfileSpec } from "../../src/policies/framework/profile-spec.ts";
+import { ResourceTable } from "../../src/policies/framework/resources.ts";
+import { compileShape } from "../../src/policies/framework/shape.ts";
+import type { SchedulerView } from "../../src/policies/framework/view.ts";
+import { defaultProfile, withPolicy } from "../../src/policies/profiles.ts";
+import { registryWith } from "../../src/policies/registry.ts";
 
 /** Quantity strings by resource name. */
 export type Amounts = Readonly<Record<string, string>>;

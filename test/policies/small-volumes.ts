@@ -1,7 +1,7 @@
 /** Builders of storage objects for tests. */
 
-import type { NodeSelectorTerm } from "../../src/kube/api/affinity.js";
-import type { ObjectMeta } from "../../src/kube/api/metadata.js";
+import type { NodeSelectorTerm } from "../../src/kube/api/affinity.ts";
+import type { ObjectMeta } from "../../src/kube/api/metadata.ts";
 import type {
   ClaimSpec,
   CSINode,
@@ -9,9 +9,9 @@ import type {
   PersistentVolumeClaim,
   StorageClass,
   VolumeObject,
-} from "../../src/kube/api/storage.js";
-import { VolumeTable } from "../../src/policies/framework/volumes.js";
-import { BIND_COMPLETED } from "../../src/policies/kubernetes/volume-claims.js";
+} from "../../src/kube/api/storage.ts";
+import { VolumeTable } from "../../src/policies/framework/volumes.ts";
+import { BIND_COMPLETED } from "../../src/policies/kubernetes/volume-claims.ts";
 
 export function meta(name: string, rest: Partial<ObjectMeta> = {}): ObjectMeta {
   return { name, namespace: "", uid: "", labels: {}, annotations: {}, ownerReferences: [], ...rest };

@@ -1,15 +1,15 @@
 /** The scheduling rules that changed after Kubernetes 1.34. */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Node } from "../../src/kube/api/nodes.js";
-import { toleratesTaint } from "../../src/kube/api/tolerations.js";
-import { clusterVersionOf, type KubernetesVersion } from "../../src/kube/api/version.js";
-import type { SchedulingFramework } from "../../src/policies/framework/framework.js";
-import { compileNode } from "../../src/policies/framework/node.js";
-import { NodeHeap, topOfHeap } from "../../src/policies/framework/node-heap.js";
-import type { PodInfo } from "../../src/policies/framework/pod-info.js";
-import { defaultProfile } from "../../src/policies/profiles.js";
-import { amounts, SmallFramework } from "./small-framework.js";
+import type { Node } from "../../src/kube/api/nodes.ts";
+import { toleratesTaint } from "../../src/kube/api/tolerations.ts";
+import { clusterVersionOf, type KubernetesVersion } from "../../src/kube/api/version.ts";
+import type { SchedulingFramework } from "../../src/policies/framework/framework.ts";
+import { compileNode } from "../../src/policies/framework/node.ts";
+import { NodeHeap, topOfHeap } from "../../src/policies/framework/node-heap.ts";
+import type { PodInfo } from "../../src/policies/framework/pod-info.ts";
+import { defaultProfile } from "../../src/policies/profiles.ts";
+import { amounts, SmallFramework } from "./small-framework.ts";
 
 const profileFor = (version: KubernetesVersion) => defaultProfile(undefined, version);
 

@@ -1,15 +1,15 @@
 /** Tests the parts of a member that a whole group rarely takes to their boundaries. */
 import { describe, expect, it } from "vitest";
-import type { RaftCore } from "../../src/raft/core.js";
-import { isIdle, skipTicksAsOutsider, staysOutside } from "../../src/raft/idle.js";
-import { RaftLog } from "../../src/raft/log.js";
-import { PendingReads } from "../../src/raft/pending-reads.js";
-import { Progress } from "../../src/raft/progress.js";
-import { sendSnapshot } from "../../src/raft/snapshots.js";
-import { NONE } from "../../src/raft/state.js";
-import { WriteAheadLog } from "../../src/raft/wal.js";
-import { type Partly, partly } from "../hand-made.js";
-import { disk, entriesOfTerms, Group } from "./group.js";
+import type { RaftCore } from "../../src/raft/core.ts";
+import { isIdle, skipTicksAsOutsider, staysOutside } from "../../src/raft/idle.ts";
+import { RaftLog } from "../../src/raft/log.ts";
+import { PendingReads } from "../../src/raft/pending-reads.ts";
+import { Progress } from "../../src/raft/progress.ts";
+import { sendSnapshot } from "../../src/raft/snapshots.ts";
+import { NONE } from "../../src/raft/state.ts";
+import { WriteAheadLog } from "../../src/raft/wal.ts";
+import { type Partly, partly } from "../hand-made.ts";
+import { disk, entriesOfTerms, Group } from "./group.ts";
 
 describe("a write that a crash interrupts", () => {
   /** The disk has three entries of term 1, of which one is committed. */

@@ -1,9 +1,9 @@
 /** Tests the Raft invariant checkers with member states that deliberately violate each safety property. */
 import { describe, expect, it } from "vitest";
-import { RaftInvariants, type RaftProperty, type RaftView, RaftViolation } from "../../src/raft/checkers.js";
-import type { Entry } from "../../src/raft/state.js";
-import { checkEverything } from "./full-check.js";
-import { entriesOfTerms, Group } from "./group.js";
+import { RaftInvariants, type RaftProperty, type RaftView, RaftViolation } from "../../src/raft/checkers.ts";
+import type { Entry } from "../../src/raft/state.ts";
+import { checkEverything } from "./full-check.ts";
+import { entriesOfTerms, Group } from "./group.ts";
 
 interface StateSpec {
   id: number;

@@ -11,8 +11,8 @@ import {
   leaveJoint,
   membersOf,
   simpleConfiguration,
-} from "../../src/raft/configuration.js";
-import type { Configuration, MemberChange } from "../../src/raft/state.js";
+} from "../../src/raft/configuration.ts";
+import type { Configuration, MemberChange } from "../../src/raft/state.ts";
 
 const REFUSED = "refused";
 

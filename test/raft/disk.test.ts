@@ -2,7 +2,7 @@
  * Tests which pending writes survive a crash, and what a member may apply before its own write is durable.
  */
 import { describe, expect, it } from "vitest";
-import { Group } from "./group.js";
+import { Group } from "./group.ts";
 
 function groupWithLeader(options: ConstructorParameters<typeof Group>[1] = {}): Group {
   const group = new Group([1, 2, 3], options);

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { disk, Group } from "./group.js";
+import { disk, Group } from "./group.ts";
 
 /** Member 1 times out after 11 ticks. It already has the candidate's term, so the term does not reset its timer. */
 it.each([

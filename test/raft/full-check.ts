@@ -6,7 +6,7 @@ import {
   type RaftInvariants,
   type RaftView,
   RaftViolation,
-} from "../../src/raft/checkers.js";
+} from "../../src/raft/checkers.ts";
 
 /**
  * Checks the safety properties of the Raft paper (figure 3) from scratch on the running members. If `past` is

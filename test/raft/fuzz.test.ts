@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { RaftViolation } from "../../src/raft/checkers.js";
-import { gateOrNightly } from "../base/sample-size.js";
-import type { FuzzCounts } from "./fuzzer.js";
-import { fuzzRaft } from "./fuzzer.js";
+import { RaftViolation } from "../../src/raft/checkers.ts";
+import { gateOrNightly } from "../base/sample-size.ts";
+import type { FuzzCounts } from "./fuzzer.ts";
+import { fuzzRaft } from "./fuzzer.ts";
 
 const RUNS = gateOrNightly(51, 300);
 const STEPS = 3000;

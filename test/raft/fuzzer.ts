@@ -3,18 +3,18 @@
  * crashes during writes and restarts, and checks every step. It then ends all faults and requires the group
  * to make progress.
  */
-import { assert } from "../../src/base/assert.js";
-import { type RandomStream, RandomStreams } from "../../src/engine/random.js";
-import { isJoint, isVoter, membersOf } from "../../src/raft/configuration.js";
-import type { Message } from "../../src/raft/messages.js";
+import { assert } from "../../src/base/assert.ts";
+import { type RandomStream, RandomStreams } from "../../src/engine/random.ts";
+import { isJoint, isVoter, membersOf } from "../../src/raft/configuration.ts";
+import type { Message } from "../../src/raft/messages.ts";
 import {
   type ConfigurationChange,
   type HardState,
   LEAVE_JOINT,
   type MemberId,
-} from "../../src/raft/state.js";
-import { checkEverything } from "./full-check.js";
-import { Group } from "./group.js";
+} from "../../src/raft/state.ts";
+import { checkEverything } from "./full-check.ts";
+import { Group } from "./group.ts";
 
 export interface FuzzOptions {
   readonly seed: number;

@@ -3,11 +3,11 @@
  * nothing is left to do. Messages wait in one queue until they are delivered. Fsyncs complete immediately
  * unless the member is in `heldDisks`. `RaftInvariants` checks every step.
  */
-import { assert } from "../../src/base/assert.js";
-import { RaftInvariants } from "../../src/raft/checkers.js";
-import { type Effects, ETCD_RAFT_DEFAULTS, type RaftConfig } from "../../src/raft/host.js";
-import type { Message } from "../../src/raft/messages.js";
-import { RaftNode } from "../../src/raft/node.js";
+import { assert } from "../../src/base/assert.ts";
+import { RaftInvariants } from "../../src/raft/checkers.ts";
+import { type Effects, ETCD_RAFT_DEFAULTS, type RaftConfig } from "../../src/raft/host.ts";
+import type { Message } from "../../src/raft/messages.ts";
+import { RaftNode } from "../../src/raft/node.ts";
 import {
   type ConfigurationChange,
   type DurableImage,
@@ -15,7 +15,7 @@ import {
   type HardState,
   type MemberId,
   NONE,
-} from "../../src/raft/state.js";
+} from "../../src/raft/state.ts";
 
 export interface GroupOptions extends Partial<Omit<RaftConfig, "id" | "voters">> {
   /** The initial disk contents of members that do not start empty. */

@@ -1,10 +1,10 @@
 /** Checks that skipping idle ticks leaves every member in the same state as simulating them. */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../src/engine/random.js";
-import type { RaftNode } from "../../src/raft/node.js";
-import { gateOrNightly } from "../base/sample-size.js";
-import { Group } from "./group.js";
+import { RandomStreams } from "../../src/engine/random.ts";
+import type { RaftNode } from "../../src/raft/node.ts";
+import { gateOrNightly } from "../base/sample-size.ts";
+import { Group } from "./group.ts";
 
 interface Case {
   readonly size: number;

@@ -1,10 +1,10 @@
 /** Injects a bug: the leader commits entries without waiting for a majority. */
 import { expect, it, vi } from "vitest";
-import { RaftViolation } from "../../src/raft/checkers.js";
-import { fuzzRaft } from "./fuzzer.js";
+import { RaftViolation } from "../../src/raft/checkers.ts";
+import { fuzzRaft } from "./fuzzer.ts";
 
-vi.mock("../../src/raft/quorum.js", async (importOriginal) => ({
-  ...(await importOriginal<typeof import("../../src/raft/quorum.js")>()),
+vi.mock("../../src/raft/quorum.ts", async (importOriginal) => ({
+  ...(await importOriginal<typeof import("../../src/raft/quorum.ts")>()),
   majorityIndex: (matchIndexes: number[]) => Math.max(...matchIndexes),
 }));
 

@@ -1,10 +1,10 @@
 /** Injects a bug: the leader serves reads without confirming that it is still the leader. */
 import { expect, it, vi } from "vitest";
-import { fuzzRaft } from "./fuzzer.js";
-import { Group } from "./group.js";
+import { fuzzRaft } from "./fuzzer.ts";
+import { Group } from "./group.ts";
 
-vi.mock("../../src/raft/reads.js", async (importOriginal) => {
-  const original = await importOriginal<typeof import("../../src/raft/reads.js")>();
+vi.mock("../../src/raft/reads.ts", async (importOriginal) => {
+  const original = await importOriginal<typeof import("../../src/raft/reads.ts")>();
   return {
     ...original,
     handleReadIndex: (...[core, from, context]: Parameters<typeof original.handleReadIndex>) => {

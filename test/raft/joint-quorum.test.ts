@@ -1,9 +1,9 @@
 /** Table tests of commit indexes and votes in simple and joint configurations (Raft paper §6). */
 import { describe, expect, it } from "vitest";
-import { simpleConfiguration } from "../../src/raft/configuration.js";
-import { RaftCore } from "../../src/raft/core.js";
-import { ETCD_RAFT_DEFAULTS } from "../../src/raft/host.js";
-import { type Configuration, type MemberId, NONE } from "../../src/raft/state.js";
+import { simpleConfiguration } from "../../src/raft/configuration.ts";
+import { RaftCore } from "../../src/raft/core.ts";
+import { ETCD_RAFT_DEFAULTS } from "../../src/raft/host.ts";
+import { type Configuration, type MemberId, NONE } from "../../src/raft/state.ts";
 
 function coreWith(
   voters: readonly MemberId[],

@@ -3,14 +3,14 @@
  * a running group.
  */
 import { describe, expect, it } from "vitest";
-import { describeConfiguration } from "../../src/raft/configuration.js";
+import { describeConfiguration } from "../../src/raft/configuration.ts";
 import {
   type ConfigurationChange,
   LEAVE_JOINT,
   type MemberChange,
   type MemberId,
-} from "../../src/raft/state.js";
-import { Group, type GroupOptions } from "./group.js";
+} from "../../src/raft/state.ts";
+import { Group, type GroupOptions } from "./group.ts";
 
 function groupWithLeader(voters: readonly MemberId[] = [1, 2, 3], options: GroupOptions = {}): Group {
   const group = new Group(voters, options);

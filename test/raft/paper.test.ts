@@ -2,10 +2,10 @@
  * Tests the Raft paper's statements about elections and terms. See replication.test.ts for log replication.
  */
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../src/engine/random.js";
-import type { Message } from "../../src/raft/messages.js";
-import type { Role } from "../../src/raft/state.js";
-import { disk, Group, type GroupOptions } from "./group.js";
+import { RandomStreams } from "../../src/engine/random.ts";
+import type { Message } from "../../src/raft/messages.ts";
+import type { Role } from "../../src/raft/state.ts";
+import { disk, Group, type GroupOptions } from "./group.ts";
 
 /** Raft as in the paper, without PreVote and CheckQuorum. */
 const PLAIN: GroupOptions = { preVote: false, checkQuorum: false };

@@ -3,8 +3,8 @@
  * dissertation.
  */
 import { describe, expect, it } from "vitest";
-import type { Message } from "../../src/raft/messages.js";
-import { disk, Group, type GroupOptions } from "./group.js";
+import type { Message } from "../../src/raft/messages.ts";
+import { disk, Group, type GroupOptions } from "./group.ts";
 
 const E = 10;
 

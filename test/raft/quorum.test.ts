@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { majority, majorityIndex, voteResult } from "../../src/raft/quorum.js";
+import { majority, majorityIndex, voteResult } from "../../src/raft/quorum.ts";
 
 it.each([
   [1, 1],

@@ -3,9 +3,9 @@
  * with its lease (Raft paper §8; Ongaro's dissertation §6.4).
  */
 import { describe, expect, it } from "vitest";
-import { ETCD_RAFT_DEFAULTS } from "../../src/raft/host.js";
-import { RaftNode } from "../../src/raft/node.js";
-import { disk, Group, type GroupOptions } from "./group.js";
+import { ETCD_RAFT_DEFAULTS } from "../../src/raft/host.ts";
+import { RaftNode } from "../../src/raft/node.ts";
+import { disk, Group, type GroupOptions } from "./group.ts";
 
 /** Returns a group in which member 1 leads and every member has committed its first entry. */
 function groupWithLeader(size = 3, options: GroupOptions = {}): Group {

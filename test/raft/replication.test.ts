@@ -1,8 +1,8 @@
 /** Tests the Raft paper's statements about the log, and the flow control of etcd's raft library. */
 import { describe, expect, it } from "vitest";
-import type { Message } from "../../src/raft/messages.js";
-import { checkEverything } from "./full-check.js";
-import { disk, entriesOfTerms, Group, type GroupOptions } from "./group.js";
+import type { Message } from "../../src/raft/messages.ts";
+import { checkEverything } from "./full-check.ts";
+import { disk, entriesOfTerms, Group, type GroupOptions } from "./group.ts";
 
 const PLAIN: GroupOptions = { preVote: false, checkQuorum: false };
 const FORGED: GroupOptions = { ...PLAIN, isForged: true };

@@ -2,8 +2,8 @@
  * Tests log compaction (Raft paper §7): taking, sending and installing snapshots, and restarting from them.
  */
 import { describe, expect, it } from "vitest";
-import type { Message } from "../../src/raft/messages.js";
-import { Group, type GroupOptions } from "./group.js";
+import type { Message } from "../../src/raft/messages.ts";
+import { Group, type GroupOptions } from "./group.ts";
 
 /**
  * Returns a group led by member 1, in which every member has applied `count` entries. The first of them is

@@ -26,19 +26,19 @@
  *   isolate 3, heal                     partitions member 3 from the others, or ends all partitions
  *   status, logs, progress 1            prints the members, their logs, or leader 1's progress
  */
-import { assert } from "../../src/base/assert.js";
-import { describeConfiguration } from "../../src/raft/configuration.js";
-import type { Effects } from "../../src/raft/host.js";
-import type { Message } from "../../src/raft/messages.js";
-import type { RaftNode } from "../../src/raft/node.js";
+import { assert } from "../../src/base/assert.ts";
+import { describeConfiguration } from "../../src/raft/configuration.ts";
+import type { Effects } from "../../src/raft/host.ts";
+import type { Message } from "../../src/raft/messages.ts";
+import type { RaftNode } from "../../src/raft/node.ts";
 import {
   type ConfigurationChange,
   type DurableImage,
   LEAVE_JOINT,
   type MemberId,
   NONE,
-} from "../../src/raft/state.js";
-import { disk, Group, type GroupOptions } from "./group.js";
+} from "../../src/raft/state.ts";
+import { disk, Group, type GroupOptions } from "./group.ts";
 
 const INDENT = "    ";
 

@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { runTranscript } from "./transcript.js";
+import { runTranscript } from "./transcript.ts";
 
 const folder = fileURLToPath(new URL("transcripts", import.meta.url));
 const files = readdirSync(folder)

@@ -1,7 +1,7 @@
 /** Tests leadership transfer (dissertation §3.10) and forgetLeader. */
 import { describe, expect, it } from "vitest";
-import type { GroupOptions } from "./group.js";
-import { Group } from "./group.js";
+import type { GroupOptions } from "./group.ts";
+import { Group } from "./group.ts";
 
 function groupWithLeader(options: GroupOptions = {}): Group {
   const group = new Group([1, 2, 3], options);

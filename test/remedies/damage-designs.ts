@@ -1,11 +1,11 @@
 /** Stores with damaged data, and what a run would record of them. fix-cases.ts includes the cases. */
-import type { DamageFacts, RestoreStage } from "../../src/base/metrics/damage-facts.js";
-import { MINUTE } from "../../src/base/units/time.js";
-import { newestCleanCopy } from "../../src/cluster/applications/rules/clean-copies.js";
-import { durationUs } from "../../src/scenario/scalars.js";
-import type { BackupInput, DataInput } from "../../src/scenario/schema/data.js";
-import type { FixCase } from "./fix-cases.js";
-import { DB, scenario, spilo } from "./store-designs.js";
+import type { DamageFacts, RestoreStage } from "../../src/base/metrics/damage-facts.ts";
+import { MINUTE } from "../../src/base/units/time.ts";
+import { newestCleanCopy } from "../../src/cluster/applications/rules/clean-copies.ts";
+import { durationUs } from "../../src/scenario/scalars.ts";
+import type { BackupInput, DataInput } from "../../src/scenario/schema/data.ts";
+import type { FixCase } from "./fix-cases.ts";
+import { DB, scenario, spilo } from "./store-designs.ts";
 
 export interface DamageDesign extends Pick<DataInput, "delayedReplica" | "size" | "copyRate"> {
   readonly backups?: readonly BackupInput[];

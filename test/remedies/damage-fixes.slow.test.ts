@@ -1,23 +1,23 @@
 /** Each fix for damaged data is proposed only where a restore would take its copy, and says what people must do for it. */
 import { afterAll, describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import type { CauseRow } from "../../src/base/metrics/causes.js";
-import type { ConditionRow } from "../../src/base/metrics/conditions.js";
-import { type DamageFacts, NO_CLEAN_COPY } from "../../src/base/metrics/damage-facts.js";
-import type { CompactRun } from "../../src/base/metrics/replication.js";
-import { MINUTE } from "../../src/base/units/time.js";
-import type { Verdict } from "../../src/experiments/runner/objectives.js";
-import { diagnose } from "../../src/outages/diagnosis/diagnose.js";
-import type { StoreTraits } from "../../src/outages/store-traits.js";
-import { changedQuestion } from "../../src/remedies/fixes/question.js";
-import { FIXES } from "../../src/remedies/fixes/table.js";
-import { damageLossRemedies, damageOutageRemedies } from "../../src/remedies/list/damage.js";
-import { fasterCopyWithinObjectives } from "../../src/remedies/list/faster-copy.js";
-import { needsFor } from "../../src/remedies/list/list.js";
-import { lossOf } from "../../src/remedies/list/losses.js";
-import { type FixName, listed, textOf } from "../../src/remedies/list/remedy.js";
-import { Workspace } from "../app/cli/harness.js";
-import { partly, QUIET_RUN } from "../hand-made.js";
+import { present } from "../../src/base/assert.ts";
+import type { CauseRow } from "../../src/base/metrics/causes.ts";
+import type { ConditionRow } from "../../src/base/metrics/conditions.ts";
+import { type DamageFacts, NO_CLEAN_COPY } from "../../src/base/metrics/damage-facts.ts";
+import type { CompactRun } from "../../src/base/metrics/replication.ts";
+import { MINUTE } from "../../src/base/units/time.ts";
+import type { Verdict } from "../../src/experiments/runner/objectives.ts";
+import { diagnose } from "../../src/outages/diagnosis/diagnose.ts";
+import type { StoreTraits } from "../../src/outages/store-traits.ts";
+import { changedQuestion } from "../../src/remedies/fixes/question.ts";
+import { FIXES } from "../../src/remedies/fixes/table.ts";
+import { damageLossRemedies, damageOutageRemedies } from "../../src/remedies/list/damage.ts";
+import { fasterCopyWithinObjectives } from "../../src/remedies/list/faster-copy.ts";
+import { needsFor } from "../../src/remedies/list/list.ts";
+import { lossOf } from "../../src/remedies/list/losses.ts";
+import { type FixName, listed, textOf } from "../../src/remedies/list/remedy.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { partly, QUIET_RUN } from "../hand-made.ts";
 import {
   COPY_SPEED,
   DAILY,
@@ -27,9 +27,9 @@ import {
   LOGGED,
   RESTORE,
   SYNCHRONOUS,
-} from "./damage-designs.js";
-import { candidatesIn, openedIn } from "./situations.js";
-import { cloudNativePg, DB, lost, object, redis, scenario, spilo, TWO_SITES } from "./store-designs.js";
+} from "./damage-designs.ts";
+import { candidatesIn, openedIn } from "./situations.ts";
+import { cloudNativePg, DB, lost, object, redis, scenario, spilo, TWO_SITES } from "./store-designs.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,5 +1,5 @@
 /** Small companies with one ordinary mistake in their entry points or their control plane. */
-import { type Company, workload } from "../capacity/designs/support.js";
+import { type Company, workload } from "../capacity/designs/support.ts";
 
 export const NLB = "service.beta.kubernetes.io/aws-load-balancer-";
 export const TTL = "external-dns.alpha.kubernetes.io/ttl";

@@ -1,8 +1,8 @@
 import { afterAll, expect, it } from "vitest";
-import { SECOND } from "../../src/base/units/time.js";
-import type { FixName } from "../../src/remedies/list/remedy.js";
-import { Workspace } from "../app/cli/harness.js";
-import type { Company } from "../capacity/designs/support.js";
+import { SECOND } from "../../src/base/units/time.ts";
+import type { FixName } from "../../src/remedies/list/remedy.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import type { Company } from "../capacity/designs/support.ts";
 import {
   CLOUD,
   DNS,
@@ -15,8 +15,8 @@ import {
   OWN_MANIFESTS,
   PROXY_BEHIND_VRRP,
   TTL,
-} from "./entry-designs.js";
-import { alternativesFor } from "./situations.js";
+} from "./entry-designs.ts";
+import { alternativesFor } from "./situations.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,11 +1,11 @@
 /** A fix that edits the question stops the search with an internal error, so each one must pass the same guard here. */
 import { afterAll, expect, it } from "vitest";
-import { FIXES } from "../../src/remedies/fixes/table.js";
-import { Workspace } from "../app/cli/harness.js";
-import { FIX_CASES, FIX_NAMES } from "./fix-cases.js";
-import { deployment, scenario as inTwoZones } from "./patch/project.js";
-import { candidatesIn } from "./situations.js";
-import { DB, scenario, spilo } from "./store-designs.js";
+import { FIXES } from "../../src/remedies/fixes/table.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { FIX_CASES, FIX_NAMES } from "./fix-cases.ts";
+import { deployment, scenario as inTwoZones } from "./patch/project.ts";
+import { candidatesIn } from "./situations.ts";
+import { DB, scenario, spilo } from "./store-designs.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,21 +1,21 @@
 /** A remedy must be possible, new to the scenario, and about what took part in the outage. */
 import { describe, expect, it } from "vitest";
-import type { CauseFacts, Safeguard } from "../../src/base/metrics/cause-facts.js";
-import type { CauseRow } from "../../src/base/metrics/causes.js";
-import { measurement } from "../../src/base/metrics/metric-table.js";
-import { MINUTE, SECOND } from "../../src/base/units/time.js";
-import { safeguardsOf } from "../../src/cluster/results/safeguards.js";
-import { subjectOf } from "../../src/kube/rules/workload-kinds.js";
-import { externalAdvice } from "../../src/remedies/list/external.js";
-import { textOf } from "../../src/remedies/list/remedy.js";
-import { leaveCluster } from "../../src/remedies/list/requests.js";
-import { rankCauses } from "../../src/report/causes.js";
-import { adviceOf } from "../../src/report/data/advice.js";
-import { resultsByFailure } from "../../src/report/data/run-failures.js";
-import { summaryOf } from "../../src/report/summary/summary.js";
-import { app } from "../cluster/requests/runs.js";
-import { compiledOf } from "../cluster/scenarios.js";
-import { inputOf, type Run, runOf } from "../report/hand-made-runs.js";
+import type { CauseFacts, Safeguard } from "../../src/base/metrics/cause-facts.ts";
+import type { CauseRow } from "../../src/base/metrics/causes.ts";
+import { measurement } from "../../src/base/metrics/metric-table.ts";
+import { MINUTE, SECOND } from "../../src/base/units/time.ts";
+import { safeguardsOf } from "../../src/cluster/results/safeguards.ts";
+import { subjectOf } from "../../src/kube/rules/workload-kinds.ts";
+import { externalAdvice } from "../../src/remedies/list/external.ts";
+import { textOf } from "../../src/remedies/list/remedy.ts";
+import { leaveCluster } from "../../src/remedies/list/requests.ts";
+import { rankCauses } from "../../src/report/causes.ts";
+import { adviceOf } from "../../src/report/data/advice.ts";
+import { resultsByFailure } from "../../src/report/data/run-failures.ts";
+import { summaryOf } from "../../src/report/summary/summary.ts";
+import { app } from "../cluster/requests/runs.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
+import { inputOf, type Run, runOf } from "../report/hand-made-runs.ts";
 
 const [WEB, DB] = ["statefulset/shop/web", "statefulset/shop/db"];
 

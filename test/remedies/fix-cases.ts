@@ -3,19 +3,19 @@
  * each proposal, and updates.slow.test.ts applies their edits to a real API server.
  */
 
-import type { CauseFacts } from "../../src/base/metrics/cause-facts.js";
-import type { FixName } from "../../src/remedies/list/remedy.js";
-import { type Company, PG, scenarioOfCompany } from "../capacity/designs/support.js";
-import type { Partly } from "../hand-made.js";
-import { DAMAGE_CASES } from "./damage-designs.js";
-import * as entry from "./entry-designs.js";
-import { ONE_POD_CASES } from "./one-pod-cases.js";
-import { zonesOf } from "./operated-clusters.js";
-import { REQUEST_FIX_CASES } from "./request-designs.js";
-import type { ROOT_DESIGNS } from "./root-designs.js";
-import * as setting from "./setting-designs.js";
-import type { Asked } from "./situations.js";
-import * as store from "./store-designs.js";
+import type { CauseFacts } from "../../src/base/metrics/cause-facts.ts";
+import type { FixName } from "../../src/remedies/list/remedy.ts";
+import { type Company, PG, scenarioOfCompany } from "../capacity/designs/support.ts";
+import type { Partly } from "../hand-made.ts";
+import { DAMAGE_CASES } from "./damage-designs.ts";
+import * as entry from "./entry-designs.ts";
+import { ONE_POD_CASES } from "./one-pod-cases.ts";
+import { zonesOf } from "./operated-clusters.ts";
+import { REQUEST_FIX_CASES } from "./request-designs.ts";
+import type { ROOT_DESIGNS } from "./root-designs.ts";
+import * as setting from "./setting-designs.ts";
+import type { Asked } from "./situations.ts";
+import * as store from "./store-designs.ts";
 import {
   apartFrom,
   autoscaler,
@@ -33,7 +33,7 @@ import {
   WEB,
   workload,
   ZONE_LOST,
-} from "./workload-scenarios.js";
+} from "./workload-scenarios.ts";
 
 export interface FixCase extends Omit<Asked, "fix"> {
   readonly scenario: string;

@@ -1,8 +1,8 @@
 /** Changes that can harm production must ask their owner. */
 import { afterAll, expect, it } from "vitest";
-import { Workspace } from "../app/cli/harness.js";
-import { type Asked, candidatesIn } from "./situations.js";
-import { type Design, pool, scenarioOf, WEB, workload } from "./workload-scenarios.js";
+import { Workspace } from "../app/cli/harness.ts";
+import { type Asked, candidatesIn } from "./situations.ts";
+import { type Design, pool, scenarioOf, WEB, workload } from "./workload-scenarios.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,9 +1,9 @@
 /** Generates small companies with one to three ordinary mistakes, which `--try-fixes` should be able to correct. */
-import { present } from "../../src/base/assert.js";
-import { RandomStreams, shuffled } from "../../src/engine/random.js";
-import { HOST, spread, ZONE } from "../assessment/challenge/support.js";
-import { withVolumes } from "../cluster/applications/harness.js";
-import { app } from "../outages/company.js";
+import { present } from "../../src/base/assert.ts";
+import { RandomStreams, shuffled } from "../../src/engine/random.ts";
+import { HOST, spread, ZONE } from "../assessment/challenge/support.ts";
+import { withVolumes } from "../cluster/applications/harness.ts";
+import { app } from "../outages/company.ts";
 
 const MISTAKES = ["oneReplica", "noSpread", "etcd", "ttl", "twoMembers", "headroom", "smallCentre"] as const;
 

@@ -5,18 +5,18 @@ import {
   listedChanges,
   wholePatchOf,
   withShares,
-} from "../../src/app/experiments/listed-changes.js";
-import { present } from "../../src/base/assert.js";
-import { ChangeSet } from "../../src/remedies/fixes/change-set.js";
-import type { DiagnosedNeed } from "../../src/remedies/fixes/fix.js";
-import { FIXES } from "../../src/remedies/fixes/table.js";
-import { monthlyRise } from "../../src/remedies/improvements/cost.js";
-import { describedChanges } from "../../src/remedies/improvements/described-changes.js";
-import { fixPatch } from "../../src/remedies/patch/fix-files.js";
-import { sourcePatchOf } from "../../src/repository/fixes/scenario-writer.js";
-import { partly, QUIET_RUN } from "../hand-made.js";
-import { FIX_CASES, FIX_NAMES } from "./fix-cases.js";
-import { Project } from "./patch/project.js";
+} from "../../src/app/experiments/listed-changes.ts";
+import { present } from "../../src/base/assert.ts";
+import { ChangeSet } from "../../src/remedies/fixes/change-set.ts";
+import type { DiagnosedNeed } from "../../src/remedies/fixes/fix.ts";
+import { FIXES } from "../../src/remedies/fixes/table.ts";
+import { monthlyRise } from "../../src/remedies/improvements/cost.ts";
+import { describedChanges } from "../../src/remedies/improvements/described-changes.ts";
+import { fixPatch } from "../../src/remedies/patch/fix-files.ts";
+import { sourcePatchOf } from "../../src/repository/fixes/scenario-writer.ts";
+import { partly, QUIET_RUN } from "../hand-made.ts";
+import { FIX_CASES, FIX_NAMES } from "./fix-cases.ts";
+import { Project } from "./patch/project.ts";
 
 async function modelOf({ files }: ChangeSet) {
   return (await files.compile()).compiled.model;

@@ -1,14 +1,14 @@
 /** A change tells its reviewer what to do besides applying the files, in the order in which it must be done. */
 import { afterAll, describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { updateSteps } from "../../src/remedies/fixes/manual-steps.js";
-import { FIXES } from "../../src/remedies/fixes/table.js";
+import { present } from "../../src/base/assert.ts";
+import { updateSteps } from "../../src/remedies/fixes/manual-steps.ts";
+import { FIXES } from "../../src/remedies/fixes/table.ts";
 
-import { manifestKey } from "../../src/remedies/manifests/edits.js";
-import { Workspace } from "../app/cli/harness.js";
-import { FIX_CASES, type ListedFix } from "./fix-cases.js";
-import { candidatesIn, openedIn } from "./situations.js";
-import { ofKind, scenarioOf } from "./workload-scenarios.js";
+import { manifestKey } from "../../src/remedies/manifests/edits.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { FIX_CASES, type ListedFix } from "./fix-cases.ts";
+import { candidatesIn, openedIn } from "./situations.ts";
+import { ofKind, scenarioOf } from "./workload-scenarios.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,8 +1,8 @@
 /** The inputs of the fixes for workloads with one pod, and for their storage. fix-cases.ts includes them. */
-import type { FixName } from "../../src/remedies/list/remedy.js";
-import type { FixCase } from "./fix-cases.js";
-import { restoredStore, statedStore } from "./setting-designs.js";
-import * as store from "./store-designs.js";
+import type { FixName } from "../../src/remedies/list/remedy.ts";
+import type { FixCase } from "./fix-cases.ts";
+import { restoredStore, statedStore } from "./setting-designs.ts";
+import * as store from "./store-designs.ts";
 
 type Fields = Record<string, unknown>;
 

@@ -1,8 +1,8 @@
 /** Generates small clusters in which a fix can get in the way of scaling, a drain or a rollout. */
-import { present } from "../../src/base/assert.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { HOST, spread, ZONE } from "../assessment/challenge/support.js";
-import { app } from "../outages/company.js";
+import { present } from "../../src/base/assert.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { HOST, spread, ZONE } from "../assessment/challenge/support.ts";
+import { app } from "../outages/company.ts";
 
 export interface OperatedWorkload {
   readonly name: string;

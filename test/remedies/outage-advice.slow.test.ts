@@ -1,11 +1,11 @@
 /** Follows the advice for failed links, isolated centres and lost sites, and checks that it ends the outage. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { SECOND } from "../../src/base/units/time.js";
-import { simulate } from "../../src/cluster/simulate.js";
-import { rankCauses } from "../../src/report/causes.js";
-import { app } from "../cluster/requests/runs.js";
-import { compiledOf } from "../cluster/scenarios.js";
+import { present } from "../../src/base/assert.ts";
+import { SECOND } from "../../src/base/units/time.ts";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { rankCauses } from "../../src/report/causes.ts";
+import { app } from "../cluster/requests/runs.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
 
 const LINK = "kind: linkDown, scope: { between: [a, b] }";
 const ISOLATION = "kind: isolate, scope: { centre: b }";

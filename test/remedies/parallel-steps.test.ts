@@ -1,14 +1,14 @@
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { MINUTE } from "../../src/base/units/time.js";
-import { simulate } from "../../src/cluster/simulate.js";
-import { compileAndValidate, openScenario } from "../../src/experiments/input/open-scenario.js";
-import { inTeams } from "../../src/remedies/fixes/parallel-steps.js";
-import type { StepInput } from "../../src/scenario/schema/actors.js";
-import { Workspace } from "../app/cli/harness.js";
-import { PG, scenarioOfCompany, workload } from "../capacity/designs/support.js";
-import { candidatesIn } from "./situations.js";
+import { present } from "../../src/base/assert.ts";
+import { MINUTE } from "../../src/base/units/time.ts";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { compileAndValidate, openScenario } from "../../src/experiments/input/open-scenario.ts";
+import { inTeams } from "../../src/remedies/fixes/parallel-steps.ts";
+import type { StepInput } from "../../src/scenario/schema/actors.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { PG, scenarioOfCompany, workload } from "../capacity/designs/support.ts";
+import { candidatesIn } from "./situations.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

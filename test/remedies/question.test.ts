@@ -1,10 +1,10 @@
 /** A fix may change how the application is written, and nothing else in the traffic, the calls, the load or the timings. */
 import { expect, it } from "vitest";
-import type { Situation } from "../../src/remedies/fixes/fix.js";
-import { changedQuestion } from "../../src/remedies/fixes/question.js";
-import { FIXES } from "../../src/remedies/fixes/table.js";
-import { Project } from "./patch/project.js";
-import { client, scenario } from "./store-designs.js";
+import type { Situation } from "../../src/remedies/fixes/fix.ts";
+import { changedQuestion } from "../../src/remedies/fixes/question.ts";
+import { FIXES } from "../../src/remedies/fixes/table.ts";
+import { Project } from "./patch/project.ts";
+import { client, scenario } from "./store-designs.ts";
 
 const POOL = { keepAliveFraction: 1, connectionLifetime: "30m" };
 const ENTRIES = {

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { withCurrentNames, withFormerNames } from "../../src/base/translation.js";
-import { WITH_QUESTIONS } from "../../src/remedies/released-questions.js";
-import { type Question, questionFor } from "../../src/remedies/safety.js";
-import { fullQuestion } from "../../src/report/change-text.js";
+import { withCurrentNames, withFormerNames } from "../../src/base/translation.ts";
+import { WITH_QUESTIONS } from "../../src/remedies/released-questions.ts";
+import { type Question, questionFor } from "../../src/remedies/safety.ts";
+import { fullQuestion } from "../../src/report/change-text.ts";
 
 const questions: Question[] = [
   questionFor("May it?", "A sign.", true),

@@ -1,7 +1,7 @@
 /** Tiny designs whose requests fail for one cause each, by the fix that helps. request-fixes.test.ts simulates them. */
-import type { FixName } from "../../src/remedies/list/remedy.js";
-import type { FixCase } from "./fix-cases.js";
-import { type Design, pool, scenarioOf, selector, WEB, workload } from "./workload-scenarios.js";
+import type { FixName } from "../../src/remedies/list/remedy.ts";
+import type { FixCase } from "./fix-cases.ts";
+import { type Design, pool, scenarioOf, selector, WEB, workload } from "./workload-scenarios.ts";
 
 const API = "deployment/default/api";
 const WEB_SERVICE = "service/default/web";

@@ -1,16 +1,16 @@
 /** The diagnosis of each design asks for its fix, and fewer requests fail with it. */
 import { afterAll, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { failedIn } from "../../src/base/metrics/causes.js";
-import { simulate } from "../../src/cluster/simulate.js";
-import { diagnose } from "../../src/outages/diagnosis/diagnose.js";
-import { ChangeSet } from "../../src/remedies/fixes/change-set.js";
-import type { DiagnosedNeed } from "../../src/remedies/fixes/fix.js";
-import { FIXES } from "../../src/remedies/fixes/table.js";
-import { needsFor } from "../../src/remedies/list/list.js";
-import { Workspace } from "../app/cli/harness.js";
-import { REQUEST_FIX_CASES } from "./request-designs.js";
-import { openedIn } from "./situations.js";
+import { present } from "../../src/base/assert.ts";
+import { failedIn } from "../../src/base/metrics/causes.ts";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { diagnose } from "../../src/outages/diagnosis/diagnose.ts";
+import { ChangeSet } from "../../src/remedies/fixes/change-set.ts";
+import type { DiagnosedNeed } from "../../src/remedies/fixes/fix.ts";
+import { FIXES } from "../../src/remedies/fixes/table.ts";
+import { needsFor } from "../../src/remedies/list/list.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { REQUEST_FIX_CASES } from "./request-designs.ts";
+import { openedIn } from "./situations.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

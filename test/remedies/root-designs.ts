@@ -1,6 +1,6 @@
 /** Tiny designs with one root each, by the fix that helps. root-fixes.slow.test.ts simulates them. */
-import type { ConditionRow } from "../../src/base/metrics/conditions.js";
-import type { FixName } from "../../src/remedies/list/remedy.js";
+import type { ConditionRow } from "../../src/base/metrics/conditions.ts";
+import type { FixName } from "../../src/remedies/list/remedy.ts";
 import {
   apartFrom,
   autoscaler,
@@ -15,7 +15,7 @@ import {
   urgent,
   WEB,
   workload,
-} from "./workload-scenarios.js";
+} from "./workload-scenarios.ts";
 
 export interface RootDesign extends Partial<Design> {
   /** The bad state that it shortens. By default, it must save requests. */

@@ -1,15 +1,15 @@
 /** The diagnosis of each design asks for its fix, and a simulation shows that the fix helps. */
 import { afterAll, expect, it } from "vitest";
-import { assess } from "../../src/assessment/assess.js";
-import { needsOf } from "../../src/assessment/fixes/needs.js";
-import { compactRun } from "../../src/assessment/own-runs.js";
-import { resultsOfAssessment, type VersionResults } from "../../src/assessment/version-results.js";
-import { present } from "../../src/base/assert.js";
-import { failedIn } from "../../src/base/metrics/causes.js";
-import { sumOf } from "../../src/base/units/lists.js";
-import { ChangeSet, changeText } from "../../src/remedies/fixes/change-set.js";
-import { FIXES } from "../../src/remedies/fixes/table.js";
-import { Workspace } from "../app/cli/harness.js";
+import { assess } from "../../src/assessment/assess.ts";
+import { needsOf } from "../../src/assessment/fixes/needs.ts";
+import { compactRun } from "../../src/assessment/own-runs.ts";
+import { resultsOfAssessment, type VersionResults } from "../../src/assessment/version-results.ts";
+import { present } from "../../src/base/assert.ts";
+import { failedIn } from "../../src/base/metrics/causes.ts";
+import { sumOf } from "../../src/base/units/lists.ts";
+import { ChangeSet, changeText } from "../../src/remedies/fixes/change-set.ts";
+import { FIXES } from "../../src/remedies/fixes/table.ts";
+import { Workspace } from "../app/cli/harness.ts";
 import {
   LACKS_CONFIG_MAP,
   onePodStore,
@@ -17,9 +17,9 @@ import {
   type RootDesign,
   scenarioOfRoot,
   TWO_ZONES,
-} from "./root-designs.js";
-import { openedIn } from "./situations.js";
-import { STORE, WEB } from "./workload-scenarios.js";
+} from "./root-designs.ts";
+import { openedIn } from "./situations.ts";
+import { STORE, WEB } from "./workload-scenarios.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,8 +1,8 @@
 import { afterAll, expect, it } from "vitest";
-import type { CauseFacts } from "../../src/base/metrics/cause-facts.js";
-import { Workspace } from "../app/cli/harness.js";
-import { PG } from "../capacity/designs/support.js";
-import { type Asked, alternativesFor } from "./situations.js";
+import type { CauseFacts } from "../../src/base/metrics/cause-facts.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { PG } from "../capacity/designs/support.ts";
+import { type Asked, alternativesFor } from "./situations.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,8 +1,8 @@
 /** `--try-fixes` on small companies with one mistake in a runbook or an entry point. */
 import { afterAll, expect, it } from "vitest";
-import { withValue } from "../../src/base/units/plain-data.js";
-import type { Summary } from "../../src/report/summary/types.js";
-import { Workspace } from "../app/cli/harness.js";
+import { withValue } from "../../src/base/units/plain-data.ts";
+import type { Summary } from "../../src/report/summary/types.ts";
+import { Workspace } from "../app/cli/harness.ts";
 import {
   CITY,
   type Company,
@@ -12,7 +12,7 @@ import {
   rto,
   scenarioOfCompany,
   workload,
-} from "../capacity/designs/support.js";
+} from "../capacity/designs/support.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,13 +1,13 @@
 /** Which changes the manifests show to be safe, which they leave open, and which they speak against. */
 import { expect, it } from "vitest";
-import { pullIfNotPresent } from "../../src/remedies/fixes/workloads.js";
-import { mayWrite, type Safety, safetyOf } from "../../src/remedies/safety.js";
-import { questionsOf, stepsOf } from "../../src/remedies/workloads/candidates.js";
-import { oneAtATime, surgeFirst } from "../../src/remedies/workloads/disruptions.js";
-import { honorTaints, relaxAntiAffinity, unpin } from "../../src/remedies/workloads/placement.js";
-import { higherPriority, readinessProbe, shorterTolerations } from "../../src/remedies/workloads/pods.js";
-import type { Remedy } from "../../src/remedies/workloads/remedy.js";
-import { secondReplica } from "../../src/remedies/workloads/replicas.js";
+import { pullIfNotPresent } from "../../src/remedies/fixes/workloads.ts";
+import { mayWrite, type Safety, safetyOf } from "../../src/remedies/safety.ts";
+import { questionsOf, stepsOf } from "../../src/remedies/workloads/candidates.ts";
+import { oneAtATime, surgeFirst } from "../../src/remedies/workloads/disruptions.ts";
+import { honorTaints, relaxAntiAffinity, unpin } from "../../src/remedies/workloads/placement.ts";
+import { higherPriority, readinessProbe, shorterTolerations } from "../../src/remedies/workloads/pods.ts";
+import type { Remedy } from "../../src/remedies/workloads/remedy.ts";
+import { secondReplica } from "../../src/remedies/workloads/replicas.ts";
 import {
   application,
   autoscaler,
@@ -19,7 +19,7 @@ import {
   stepOf,
   targetOf,
   zoneSpread,
-} from "../check/fixes/applications.js";
+} from "../check/fixes/applications.ts";
 
 function safetyIn(remedy: Remedy, parts: Parts, others = ""): Safety {
   const target = targetOf(application("a", parts) + others);

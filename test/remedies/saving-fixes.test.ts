@@ -1,11 +1,11 @@
 /** The fixes that only a plan's second answer asks for. */
 import { afterAll, describe, expect, it } from "vitest";
-import { preemptedBy } from "../../src/remedies/fixes/priority.js";
-import { splitPool } from "../../src/remedies/fixes/split-pool.js";
-import { tenantsOf } from "../../src/remedies/fixes/tenants.js";
-import { Workspace } from "../app/cli/harness.js";
-import { candidatesIn, openedIn } from "./situations.js";
-import { apartFrom, ofKind, scenarioOf, selector, urgent, WEB, workload } from "./workload-scenarios.js";
+import { preemptedBy } from "../../src/remedies/fixes/priority.ts";
+import { splitPool } from "../../src/remedies/fixes/split-pool.ts";
+import { tenantsOf } from "../../src/remedies/fixes/tenants.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { candidatesIn, openedIn } from "./situations.ts";
+import { apartFrom, ofKind, scenarioOf, selector, urgent, WEB, workload } from "./workload-scenarios.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,6 +1,6 @@
 /** Small designs whose flaw is one setting. Each takes that setting, so that it gives the sound design too. */
-import * as store from "./store-designs.js";
-import { pool, scenarioOf, selector, WEB, workload } from "./workload-scenarios.js";
+import * as store from "./store-designs.ts";
+import { pool, scenarioOf, selector, WEB, workload } from "./workload-scenarios.ts";
 
 type Fields = Record<string, unknown>;
 

@@ -1,16 +1,16 @@
 /** What each fix writes for a flawed setting, and that it leaves the sound one alone. */
 import { afterAll, describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { changeText, questionsIn } from "../../src/remedies/fixes/change-set.js";
-import { kindOf } from "../../src/remedies/fixes/runbook-edits.js";
-import type { FixName } from "../../src/remedies/list/remedy.js";
-import { fixPatch } from "../../src/remedies/patch/fix-files.js";
-import { safetyOf } from "../../src/remedies/safety.js";
-import { Workspace } from "../app/cli/harness.js";
-import * as designs from "./setting-designs.js";
-import { candidatesIn } from "./situations.js";
-import { cloudNativePg, container, DB, object, scenario, statefulSet } from "./store-designs.js";
-import { WEB } from "./workload-scenarios.js";
+import { present } from "../../src/base/assert.ts";
+import { changeText, questionsIn } from "../../src/remedies/fixes/change-set.ts";
+import { kindOf } from "../../src/remedies/fixes/runbook-edits.ts";
+import type { FixName } from "../../src/remedies/list/remedy.ts";
+import { fixPatch } from "../../src/remedies/patch/fix-files.ts";
+import { safetyOf } from "../../src/remedies/safety.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import * as designs from "./setting-designs.ts";
+import { candidatesIn } from "./situations.ts";
+import { cloudNativePg, container, DB, object, scenario, statefulSet } from "./store-designs.ts";
+import { WEB } from "./workload-scenarios.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

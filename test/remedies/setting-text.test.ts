@@ -1,7 +1,7 @@
 /** A fix edits a store's setting where it is written, except in a Secret. */
 import { expect, it } from "vitest";
-import { rewritten, values } from "../../src/remedies/fixes/setting-text.js";
-import { application, targetOf } from "../check/fixes/applications.js";
+import { rewritten, values } from "../../src/remedies/fixes/setting-text.ts";
+import { application, targetOf } from "../check/fixes/applications.ts";
 
 /** Returns the edits that make a client wait for all replicas, if it gets its variables from this object. */
 function editsIn(source: object, reference: string) {

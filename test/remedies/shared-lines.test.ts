@@ -1,12 +1,12 @@
 /** The patch and the price of changes that edit the same line of a file, or that build on each other. */
 import { expect, it } from "vitest";
-import { listedChanges, withShares } from "../../src/app/experiments/listed-changes.js";
-import { ChangeSet } from "../../src/remedies/fixes/change-set.js";
-import type { DiagnosedNeed, Proposal } from "../../src/remedies/fixes/fix.js";
-import { describedChanges } from "../../src/remedies/improvements/described-changes.js";
-import { itemsAt } from "../../src/remedies/workloads/remedy.js";
-import { partly } from "../hand-made.js";
-import { deployment, HEAD, Project, service, set, WEB } from "./patch/project.js";
+import { listedChanges, withShares } from "../../src/app/experiments/listed-changes.ts";
+import { ChangeSet } from "../../src/remedies/fixes/change-set.ts";
+import type { DiagnosedNeed, Proposal } from "../../src/remedies/fixes/fix.ts";
+import { describedChanges } from "../../src/remedies/improvements/described-changes.ts";
+import { itemsAt } from "../../src/remedies/workloads/remedy.ts";
+import { partly } from "../hand-made.ts";
+import { deployment, HEAD, Project, service, set, WEB } from "./patch/project.ts";
 
 const SCENARIO = `${HEAD}  horizon: 30m
   controlPlane: { managed: true }

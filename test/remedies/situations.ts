@@ -1,14 +1,14 @@
 /** Asks a fix about a small design, without a simulation. Every change passes the guard of `ChangeSet`, as in the search. */
 import { join } from "node:path";
-import { openScenario } from "../../src/experiments/input/open-scenario.js";
-import { ChangeSet, changeText } from "../../src/remedies/fixes/change-set.js";
-import { EditedFiles } from "../../src/remedies/fixes/files.js";
-import type { Alternative, Change, DiagnosedNeed, Proposal } from "../../src/remedies/fixes/fix.js";
-import { FIXES } from "../../src/remedies/fixes/table.js";
-import type { Need } from "../../src/remedies/list/remedy.js";
-import type { Workspace } from "../app/cli/harness.js";
-import { type Company, scenarioOfCompany } from "../capacity/designs/support.js";
-import { type Partly, partly, QUIET_RUN } from "../hand-made.js";
+import { openScenario } from "../../src/experiments/input/open-scenario.ts";
+import { ChangeSet, changeText } from "../../src/remedies/fixes/change-set.ts";
+import { EditedFiles } from "../../src/remedies/fixes/files.ts";
+import type { Alternative, Change, DiagnosedNeed, Proposal } from "../../src/remedies/fixes/fix.ts";
+import { FIXES } from "../../src/remedies/fixes/table.ts";
+import type { Need } from "../../src/remedies/list/remedy.ts";
+import type { Workspace } from "../app/cli/harness.ts";
+import { type Company, scenarioOfCompany } from "../capacity/designs/support.ts";
+import { type Partly, partly, QUIET_RUN } from "../hand-made.ts";
 
 export type Asked = Pick<Need, "fix" | "subject"> &
   Partly<Pick<DiagnosedNeed, "cause" | "root" | "risk" | "run">>;

@@ -1,6 +1,6 @@
 /** Small designs with one ordinary mistake in a store. Users call the Service `db` directly. */
 import { stringify } from "yaml";
-import type { CauseFacts } from "../../src/base/metrics/cause-facts.js";
+import type { CauseFacts } from "../../src/base/metrics/cause-facts.ts";
 
 type Fields = Record<string, unknown>;
 

@@ -1,7 +1,7 @@
 /** `--try-fixes` finds the changes with which stores with an ordinary mistake survive the loss of each centre. */
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { Workspace } from "../app/cli/harness.js";
-import { limitSamples } from "../assessment/challenge/few-samples.js";
+import { Workspace } from "../app/cli/harness.ts";
+import { limitSamples } from "../assessment/challenge/few-samples.ts";
 import {
   client,
   cloudNativePg,
@@ -17,7 +17,7 @@ import {
   statefulSet,
   storageClass,
   strimzi,
-} from "./store-designs.js";
+} from "./store-designs.ts";
 
 const EACH_CENTRE_LOST = {
   replications: 3,

@@ -1,12 +1,12 @@
 /** The fixes for stores and storage edit a setting where it is stated, and the edited files give the intended model. */
 import { afterAll, describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import type { CauseFacts } from "../../src/base/metrics/cause-facts.js";
-import { HOUR, MINUTE, SECOND } from "../../src/base/units/time.js";
-import { mean } from "../../src/engine/variates.js";
-import type { FixName } from "../../src/remedies/list/remedy.js";
-import { Workspace } from "../app/cli/harness.js";
-import { candidatesIn } from "./situations.js";
+import { present } from "../../src/base/assert.ts";
+import type { CauseFacts } from "../../src/base/metrics/cause-facts.ts";
+import { HOUR, MINUTE, SECOND } from "../../src/base/units/time.ts";
+import { mean } from "../../src/engine/variates.ts";
+import type { FixName } from "../../src/remedies/list/remedy.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { candidatesIn } from "./situations.ts";
 import {
   BOOTSTRAP,
   backedUp,
@@ -31,7 +31,7 @@ import {
   storageClass,
   strimzi,
   zalando,
-} from "./store-designs.js";
+} from "./store-designs.ts";
 
 const NOTHING = { candidates: [], obstacles: [] };
 const ONLY_AN_OBSTACLE = { candidates: [], obstacles: expect.arrayContaining([expect.any(String)]) };

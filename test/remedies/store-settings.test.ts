@@ -1,13 +1,13 @@
 import { afterAll, describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { MINUTE, SECOND } from "../../src/base/units/time.js";
-import { failoverFacts } from "../../src/cluster/results/store-traits.js";
-import { diagnose } from "../../src/outages/diagnosis/diagnose.js";
-import { needsFor } from "../../src/remedies/list/list.js";
-import { Workspace } from "../app/cli/harness.js";
-import { causeRow } from "../hand-made.js";
-import { type Asked, candidatesIn } from "./situations.js";
-import { AT_AN_INSTANCE, classicQueues, cloudNativePg, DB, onePriority, scenario } from "./store-designs.js";
+import { present } from "../../src/base/assert.ts";
+import { MINUTE, SECOND } from "../../src/base/units/time.ts";
+import { failoverFacts } from "../../src/cluster/results/store-traits.ts";
+import { diagnose } from "../../src/outages/diagnosis/diagnose.ts";
+import { needsFor } from "../../src/remedies/list/list.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { causeRow } from "../hand-made.ts";
+import { type Asked, candidatesIn } from "./situations.ts";
+import { AT_AN_INSTANCE, classicQueues, cloudNativePg, DB, onePriority, scenario } from "./store-designs.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

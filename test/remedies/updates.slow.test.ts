@@ -7,17 +7,17 @@
  */
 
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { isDeepEqual, mappingAt } from "../../src/base/units/plain-data.js";
-import { groupOf } from "../../src/kube/read/api-groups.js";
-import type { Mapping } from "../../src/kube/read/operators/manifest.js";
-import type { EditedFiles } from "../../src/remedies/fixes/files.js";
-import type { Change } from "../../src/remedies/fixes/fix.js";
-import type { ObjectChange } from "../../src/remedies/manifests/edits.js";
-import { Workspace } from "../app/cli/harness.js";
-import { type ApiServer, hasApiServer, START_TIMEOUT_MS, startApiServer } from "../real-api-server.js";
-import { FIX_CASES, FIX_NAMES } from "./fix-cases.js";
-import { candidatesIn } from "./situations.js";
+import { present } from "../../src/base/assert.ts";
+import { isDeepEqual, mappingAt } from "../../src/base/units/plain-data.ts";
+import { groupOf } from "../../src/kube/read/api-groups.ts";
+import type { Mapping } from "../../src/kube/read/operators/manifest.ts";
+import type { EditedFiles } from "../../src/remedies/fixes/files.ts";
+import type { Change } from "../../src/remedies/fixes/fix.ts";
+import type { ObjectChange } from "../../src/remedies/manifests/edits.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { type ApiServer, hasApiServer, START_TIMEOUT_MS, startApiServer } from "../real-api-server.ts";
+import { FIX_CASES, FIX_NAMES } from "./fix-cases.ts";
+import { candidatesIn } from "./situations.ts";
 
 interface Update extends ObjectChange {
   readonly title: string;

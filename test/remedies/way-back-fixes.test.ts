@@ -1,10 +1,10 @@
 import { afterAll, expect, it } from "vitest";
-import type { FailureOutcome } from "../../src/outages/types.js";
-import { stoppedWayBackRemedies } from "../../src/remedies/list/way-back.js";
-import { Workspace } from "../app/cli/harness.js";
-import { PG } from "../capacity/designs/support.js";
-import { partly } from "../hand-made.js";
-import { type Asked, alternativesFor } from "./situations.js";
+import type { FailureOutcome } from "../../src/outages/types.ts";
+import { stoppedWayBackRemedies } from "../../src/remedies/list/way-back.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { PG } from "../capacity/designs/support.ts";
+import { partly } from "../hand-made.ts";
+import { type Asked, alternativesFor } from "./situations.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,17 +1,17 @@
 /** The work by hand for a workload with one pod, and the division of a solution into its patch and that work. */
 import { afterAll, describe, expect, it } from "vitest";
-import { INVALID_CANDIDATE } from "../../src/assessment/fixes/flaws.js";
-import { measureWorkByHand } from "../../src/assessment/fixes/work-by-hand.js";
-import { present } from "../../src/base/assert.js";
-import { ChangeSet, changeText } from "../../src/remedies/fixes/change-set.js";
-import type { DiagnosedNeed, Proposal } from "../../src/remedies/fixes/fix.js";
-import type { FixName } from "../../src/remedies/list/remedy.js";
-import { fixFiles } from "../../src/remedies/patch/fix-files.js";
-import { Workspace } from "../app/cli/harness.js";
-import { partly } from "../hand-made.js";
-import { DEPLOYMENT, deployment, VOLUMES } from "./one-pod-cases.js";
-import { candidatesIn, openedIn } from "./situations.js";
-import { container, DB, lost, rpo, scenario, statefulSet } from "./store-designs.js";
+import { INVALID_CANDIDATE } from "../../src/assessment/fixes/flaws.ts";
+import { measureWorkByHand } from "../../src/assessment/fixes/work-by-hand.ts";
+import { present } from "../../src/base/assert.ts";
+import { ChangeSet, changeText } from "../../src/remedies/fixes/change-set.ts";
+import type { DiagnosedNeed, Proposal } from "../../src/remedies/fixes/fix.ts";
+import type { FixName } from "../../src/remedies/list/remedy.ts";
+import { fixFiles } from "../../src/remedies/patch/fix-files.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { partly } from "../hand-made.ts";
+import { DEPLOYMENT, deployment, VOLUMES } from "./one-pod-cases.ts";
+import { candidatesIn, openedIn } from "./situations.ts";
+import { container, DB, lost, rpo, scenario, statefulSet } from "./store-designs.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,8 +1,8 @@
 import { afterAll, expect, it } from "vitest";
-import type { Summary } from "../../src/report/summary/types.js";
-import { Workspace } from "../app/cli/harness.js";
-import { limitSamples } from "../assessment/challenge/few-samples.js";
-import { DESIGNS, scenarioOf } from "./workload-scenarios.js";
+import type { Summary } from "../../src/report/summary/types.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { limitSamples } from "../assessment/challenge/few-samples.ts";
+import { DESIGNS, scenarioOf } from "./workload-scenarios.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,16 +1,16 @@
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import type { ConditionRow } from "../../src/base/metrics/conditions.js";
-import type { CompactRun } from "../../src/base/metrics/replication.js";
-import { compileAndValidate, openScenario } from "../../src/experiments/input/open-scenario.js";
-import { ChangeSet, changeText } from "../../src/remedies/fixes/change-set.js";
-import { EditedFiles } from "../../src/remedies/fixes/files.js";
-import type { DiagnosedNeed } from "../../src/remedies/fixes/fix.js";
-import { FIXES } from "../../src/remedies/fixes/table.js";
-import type { Need } from "../../src/remedies/list/remedy.js";
-import { Workspace } from "../app/cli/harness.js";
-import { partly, QUIET_RUN } from "../hand-made.js";
+import { present } from "../../src/base/assert.ts";
+import type { ConditionRow } from "../../src/base/metrics/conditions.ts";
+import type { CompactRun } from "../../src/base/metrics/replication.ts";
+import { compileAndValidate, openScenario } from "../../src/experiments/input/open-scenario.ts";
+import { ChangeSet, changeText } from "../../src/remedies/fixes/change-set.ts";
+import { EditedFiles } from "../../src/remedies/fixes/files.ts";
+import type { DiagnosedNeed } from "../../src/remedies/fixes/fix.ts";
+import { FIXES } from "../../src/remedies/fixes/table.ts";
+import type { Need } from "../../src/remedies/list/remedy.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { partly, QUIET_RUN } from "../hand-made.ts";
 import {
   apartFrom,
   autoscaler,
@@ -27,7 +27,7 @@ import {
   WEB,
   workload,
   ZONE_LOST,
-} from "./workload-scenarios.js";
+} from "./workload-scenarios.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

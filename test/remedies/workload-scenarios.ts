@@ -1,7 +1,7 @@
 /** Small designs with one ordinary mistake each. */
-import type { CauseFacts } from "../../src/base/metrics/cause-facts.js";
-import type { CauseRow } from "../../src/base/metrics/causes.js";
-import type { ConditionRow } from "../../src/base/metrics/conditions.js";
+import type { CauseFacts } from "../../src/base/metrics/cause-facts.ts";
+import type { CauseRow } from "../../src/base/metrics/causes.ts";
+import type { ConditionRow } from "../../src/base/metrics/conditions.ts";
 
 const HOSTNAME = "kubernetes.io/hostname";
 const ZONE = "topology.kubernetes.io/zone";

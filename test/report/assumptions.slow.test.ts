@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, it } from "vitest";
-import type { Summary } from "../../src/report/summary/types.js";
-import { Workspace } from "../app/cli/harness.js";
-import { workloadOf } from "../small-scenario.js";
+import type { Summary } from "../../src/report/summary/types.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { workloadOf } from "../small-scenario.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

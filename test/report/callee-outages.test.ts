@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { CauseRow } from "../../src/base/metrics/causes.js";
-import { SECOND } from "../../src/base/units/time.js";
-import { calleeDowntimes } from "../../src/report/data/callee-outages.js";
+import type { CauseRow } from "../../src/base/metrics/causes.ts";
+import { SECOND } from "../../src/base/units/time.ts";
+import { calleeDowntimes } from "../../src/report/data/callee-outages.ts";
 
 const GRAPH = new Map([
   ["web", ["api", "search"]],

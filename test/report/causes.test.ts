@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import type { CauseRow } from "../../src/base/metrics/causes.js";
-import type { Replication } from "../../src/base/metrics/replication.js";
-import { SECOND } from "../../src/base/units/time.js";
-import { rankCauses } from "../../src/report/causes.js";
-import { partly } from "../hand-made.js";
+import type { CauseRow } from "../../src/base/metrics/causes.ts";
+import type { Replication } from "../../src/base/metrics/replication.ts";
+import { SECOND } from "../../src/base/units/time.ts";
+import { rankCauses } from "../../src/report/causes.ts";
+import { partly } from "../hand-made.ts";
 
 type RunFacts = NonNullable<Replication["facts"]>;
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import type { Risk } from "../../src/assessment/challenge/risks.js";
-import { riskOf } from "../../src/report/data/service-causes.js";
-import type { CellState } from "../../src/report/data/service-states.js";
-import { causeParts } from "../../src/report/ui/result/cause-parts.js";
-import { courseLabel, shownCourse } from "../../src/report/ui/result/shown-course.js";
+import type { Risk } from "../../src/assessment/challenge/risks.ts";
+import { riskOf } from "../../src/report/data/service-causes.ts";
+import type { CellState } from "../../src/report/data/service-states.ts";
+import { causeParts } from "../../src/report/ui/result/cause-parts.ts";
+import { courseLabel, shownCourse } from "../../src/report/ui/result/shown-course.ts";
 
 const RISK: Risk = {
   policy: "default",

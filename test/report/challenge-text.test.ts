@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import type { PolicyNeed } from "../../src/assessment/choice/policies/policy-needs.js";
-import { needCaveats, needClause, weaknessSentence } from "../../src/report/summary/challenge-text.js";
-import { type Partly, partly, SERVICE } from "../hand-made.js";
+import type { PolicyNeed } from "../../src/assessment/choice/policies/policy-needs.ts";
+import { needCaveats, needClause, weaknessSentence } from "../../src/report/summary/challenge-text.ts";
+import { type Partly, partly, SERVICE } from "../hand-made.ts";
 
 it.each([
   ["rto", 120, 30, ["2m", "30s"]],

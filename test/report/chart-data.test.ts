@@ -1,14 +1,14 @@
 /** Tests the data of the charts and of the before-and-after table, using hand-made runs. */
 import { describe, expect, it } from "vitest";
-import { measurement } from "../../src/base/metrics/metric-table.js";
-import { valueNearBoundText } from "../../src/base/metrics/metric-text.js";
-import { summarise } from "../../src/experiments/statistics/summary.js";
-import { axisOf, estimatesAxis } from "../../src/report/data/chart-axis.js";
-import { differenceText, meanText, spreadNote } from "../../src/report/data/chart-text.js";
-import { estimateOf } from "../../src/report/data/estimate.js";
-import { whatIfDifference } from "../../src/report/data/what-if.js";
-import { conditionRow, failureRow, spansEndingAt, WEB } from "../hand-made.js";
-import { runOf } from "./hand-made-runs.js";
+import { measurement } from "../../src/base/metrics/metric-table.ts";
+import { valueNearBoundText } from "../../src/base/metrics/metric-text.ts";
+import { summarise } from "../../src/experiments/statistics/summary.ts";
+import { axisOf, estimatesAxis } from "../../src/report/data/chart-axis.ts";
+import { differenceText, meanText, spreadNote } from "../../src/report/data/chart-text.ts";
+import { estimateOf } from "../../src/report/data/estimate.ts";
+import { whatIfDifference } from "../../src/report/data/what-if.ts";
+import { conditionRow, failureRow, spansEndingAt, WEB } from "../hand-made.ts";
+import { runOf } from "./hand-made-runs.ts";
 
 function estimate(metric: "rto" | "availability" | "utilisationAtEnd", values: readonly number[]) {
   const of = { rto: "deployment/a/b", availability: "cluster", utilisationAtEnd: "resource/cpu" }[metric];

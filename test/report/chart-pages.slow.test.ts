@@ -4,11 +4,11 @@ import { join } from "node:path";
 import { parse } from "csv-parse/sync";
 import type { Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { valueText } from "../../src/base/metrics/metric-text.js";
-import type { AnyChart } from "../../src/report/data/chart-types.js";
-import type { ReportData } from "../../src/report/data/report.js";
-import { deployment, Workspace } from "../app/cli/harness.js";
-import { accessibilityProblems, cutTables, NO_BROWSER, scrollsSideways, useBrowser } from "./browser.js";
+import { valueText } from "../../src/base/metrics/metric-text.ts";
+import type { AnyChart } from "../../src/report/data/chart-types.ts";
+import type { ReportData } from "../../src/report/data/report.ts";
+import { deployment, Workspace } from "../app/cli/harness.ts";
+import { accessibilityProblems, cutTables, NO_BROWSER, scrollsSideways, useBrowser } from "./browser.ts";
 
 const POOL = '{ name: w, count: 3, price: 0.5, allocatable: { cpu: "4", memory: 8Gi } }';
 

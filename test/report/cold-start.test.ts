@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { resultOf, specOf } from "../assessment/challenge/support.js";
-import { app } from "../outages/company.js";
+import { resultOf, specOf } from "../assessment/challenge/support.ts";
+import { app } from "../outages/company.ts";
 
 it.each([
   ["says so if the start of the cluster misses the objective", [], true],

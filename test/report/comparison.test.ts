@@ -1,21 +1,21 @@
 /** Tests what a comparison says first if requests failed, and how its page is divided. */
 import { describe, expect, it } from "vitest";
-import { type MetricName, measurement } from "../../src/base/metrics/metric-table.js";
-import type { RankedRow, Ranking } from "../../src/base/metrics/ranking.js";
-import { withFormerNames } from "../../src/base/translation.js";
-import { MINUTE } from "../../src/base/units/time.js";
-import { policyRankings } from "../../src/experiments/results/rankings.js";
-import { summarise } from "../../src/experiments/statistics/summary.js";
-import { compareReportOf } from "../../src/report/data/compare.js";
-import { jobMatrix } from "../../src/report/data/compare-jobs.js";
-import { tradeOffChart } from "../../src/report/data/compare-trade-off.js";
-import { baselineText, firstSentenceOf, withPolicy } from "../../src/report/summary/prose.js";
-import { rankingSentences } from "../../src/report/summary/ranking-text.js";
-import { SCENARIO_ANSWER } from "../../src/report/summary/released-summary.js";
-import { summaryOf } from "../../src/report/summary/summary.js";
-import { twoClusters } from "../cluster/cluster-set/support.js";
-import { compiledOf } from "../cluster/scenarios.js";
-import { inputOf, RTO, type Run, runOf } from "./hand-made-runs.js";
+import { type MetricName, measurement } from "../../src/base/metrics/metric-table.ts";
+import type { RankedRow, Ranking } from "../../src/base/metrics/ranking.ts";
+import { withFormerNames } from "../../src/base/translation.ts";
+import { MINUTE } from "../../src/base/units/time.ts";
+import { policyRankings } from "../../src/experiments/results/rankings.ts";
+import { summarise } from "../../src/experiments/statistics/summary.ts";
+import { compareReportOf } from "../../src/report/data/compare.ts";
+import { jobMatrix } from "../../src/report/data/compare-jobs.ts";
+import { tradeOffChart } from "../../src/report/data/compare-trade-off.ts";
+import { baselineText, firstSentenceOf, withPolicy } from "../../src/report/summary/prose.ts";
+import { rankingSentences } from "../../src/report/summary/ranking-text.ts";
+import { SCENARIO_ANSWER } from "../../src/report/summary/released-summary.ts";
+import { summaryOf } from "../../src/report/summary/summary.ts";
+import { twoClusters } from "../cluster/cluster-set/support.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
+import { inputOf, RTO, type Run, runOf } from "./hand-made-runs.ts";
 
 /** Each policy has one run for each of its recovery times. A recovery of over five minutes is a total outage. */
 function verdictWith(recoveries: Readonly<Record<string, readonly number[]>>) {

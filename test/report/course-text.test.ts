@@ -1,12 +1,12 @@
 /** Tests the rows of the way back after a disaster. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import type { FailureOutcome } from "../../src/outages/types.js";
-import { recoveryCourse, wayBackCourse } from "../../src/report/course-text.js";
-import { needlessRunbookRemedy } from "../../src/report/disaster-text.js";
-import { courseSection } from "../../src/report/terminal/course.js";
-import { fittedLines } from "../../src/report/terminal/screen.js";
-import { inputOf, runOf } from "./hand-made-runs.js";
+import { present } from "../../src/base/assert.ts";
+import type { FailureOutcome } from "../../src/outages/types.ts";
+import { recoveryCourse, wayBackCourse } from "../../src/report/course-text.ts";
+import { needlessRunbookRemedy } from "../../src/report/disaster-text.ts";
+import { courseSection } from "../../src/report/terminal/course.ts";
+import { fittedLines } from "../../src/report/terminal/screen.ts";
+import { inputOf, runOf } from "./hand-made-runs.ts";
 
 function step(text: string, fromSeconds: number, toSeconds: number) {
   return { runbook: "disaster", kind: text, step: text, fromSeconds, toSeconds, isStage: false };

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import type { Improvement } from "../../src/remedies/improvements/types.js";
-import { coveredHarmSentences } from "../../src/report/solution-text.js";
-import { partly, WEB } from "../hand-made.js";
+import type { Improvement } from "../../src/remedies/improvements/types.ts";
+import { coveredHarmSentences } from "../../src/report/solution-text.ts";
+import { partly, WEB } from "../hand-made.ts";
 
 it("names the largest rise of an RTO under a failure that has an objective", () => {
   const rise = (failure: string, value: number) => ({

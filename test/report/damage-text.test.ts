@@ -1,16 +1,16 @@
 import { describe, expect, it } from "vitest";
-import type { ScenarioResults } from "../../src/assessment/scenario-results.js";
-import { present } from "../../src/base/assert.js";
-import type { DataDamage } from "../../src/base/failures/fault-injector.js";
-import type { RestoreStage } from "../../src/base/metrics/damage-facts.js";
-import { DAY, HOUR, MINUTE } from "../../src/base/units/time.js";
-import { newestCleanCopy } from "../../src/cluster/applications/rules/clean-copies.js";
-import type { RecoveryModel } from "../../src/cluster/applications/rules/model.js";
-import { trialFactsOf } from "../../src/outages/trial-facts.js";
-import type { FailureOutcome } from "../../src/outages/types.js";
-import { cleanCopySentences, fasterCopySentences, restoreSentence } from "../../src/report/damage-text.js";
-import { untriedOf } from "../../src/report/print/untried.js";
-import { app, company } from "../outages/company.js";
+import type { ScenarioResults } from "../../src/assessment/scenario-results.ts";
+import { present } from "../../src/base/assert.ts";
+import type { DataDamage } from "../../src/base/failures/fault-injector.ts";
+import type { RestoreStage } from "../../src/base/metrics/damage-facts.ts";
+import { DAY, HOUR, MINUTE } from "../../src/base/units/time.ts";
+import { newestCleanCopy } from "../../src/cluster/applications/rules/clean-copies.ts";
+import type { RecoveryModel } from "../../src/cluster/applications/rules/model.ts";
+import { trialFactsOf } from "../../src/outages/trial-facts.ts";
+import type { FailureOutcome } from "../../src/outages/types.ts";
+import { cleanCopySentences, fasterCopySentences, restoreSentence } from "../../src/report/damage-text.ts";
+import { untriedOf } from "../../src/report/print/untried.ts";
+import { app, company } from "../outages/company.ts";
 
 const DB = "statefulset/default/db";
 const DAILY = { everyUs: DAY, centres: [2], restoreUs: HOUR };

@@ -1,7 +1,7 @@
 /** What the first page of the dossier says about the data that its objectives do not cover. */
 import { describe, expect, it } from "vitest";
-import type { StoreOutcome } from "../../src/outages/types.js";
-import { twoWritersSentences, uncoveredStoreSentences } from "../../src/report/print/data-caveats.js";
+import type { StoreOutcome } from "../../src/outages/types.ts";
+import { twoWritersSentences, uncoveredStoreSentences } from "../../src/report/print/data-caveats.ts";
 
 function lossOf(name: string, value: number, rest: Partial<StoreOutcome> = {}): StoreOutcome {
   const rpo = { value, censored: false, replication: 0 };

@@ -1,14 +1,14 @@
 /** Starts from a hand-made plan without caveats, and expects each change to add its own. */
 import { expect, it } from "vitest";
-import type { DesignBasis } from "../../src/capacity/designs/basis.js";
-import type { DesignPlan } from "../../src/capacity/designs/plan-designs.js";
-import type { DesignTrial } from "../../src/capacity/designs/trial.js";
-import { NO_FAILURE } from "../../src/capacity/designs/trial.js";
-import { assumptionsOf } from "../../src/report/designs/assumptions.js";
-import { designReasonSentence, notesOf } from "../../src/report/designs/caveats.js";
-import { improvedVerdict, improvementTexts, stricterOf } from "../../src/report/designs/improvement.js";
-import type { ScenarioSpec } from "../../src/scenario/schema/scenario.js";
-import { DB, modelWith, type Partly, partly, SERVICE, WEB } from "../hand-made.js";
+import type { DesignBasis } from "../../src/capacity/designs/basis.ts";
+import type { DesignPlan } from "../../src/capacity/designs/plan-designs.ts";
+import type { DesignTrial } from "../../src/capacity/designs/trial.ts";
+import { NO_FAILURE } from "../../src/capacity/designs/trial.ts";
+import { assumptionsOf } from "../../src/report/designs/assumptions.ts";
+import { designReasonSentence, notesOf } from "../../src/report/designs/caveats.ts";
+import { improvedVerdict, improvementTexts, stricterOf } from "../../src/report/designs/improvement.ts";
+import type { ScenarioSpec } from "../../src/scenario/schema/scenario.ts";
+import { DB, modelWith, type Partly, partly, SERVICE, WEB } from "../hand-made.ts";
 
 interface Changes extends Partly<DesignPlan> {
   readonly trial?: Partly<DesignTrial>;

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import type { DesignPlan } from "../../src/capacity/designs/plan-designs.js";
-import type { RatedDesign } from "../../src/capacity/designs/search.js";
-import { changedObjectiveText, monthlyPriceText } from "../../src/report/designs/words.js";
-import { partly } from "../hand-made.js";
+import type { DesignPlan } from "../../src/capacity/designs/plan-designs.ts";
+import type { RatedDesign } from "../../src/capacity/designs/search.ts";
+import { changedObjectiveText, monthlyPriceText } from "../../src/report/designs/words.ts";
+import { partly } from "../hand-made.ts";
 
 const design = (layout: "witness" | "stretched", count: number) =>
   partly<RatedDesign>({ design: { layout }, price: 1, nodes: { standing: { app: count } } });

@@ -1,16 +1,16 @@
 /** Tests what `--details` adds to the first screen of a run. The answers check the whole output. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import type { ConditionRow } from "../../src/base/metrics/conditions.js";
-import type { IsolationRow } from "../../src/base/metrics/isolation.js";
-import { SECOND } from "../../src/base/units/time.js";
-import type { RankedCause } from "../../src/report/causes.js";
-import { describedConditions } from "../../src/report/condition-sentences.js";
-import { furtherDetails } from "../../src/report/summary/details.js";
-import { summaryOf } from "../../src/report/summary/summary.js";
-import { detailsProblems } from "../answers/harness/details.js";
-import { conditionRow, DB, partly } from "../hand-made.js";
-import { inputOf, LOST_WRITES, type Run, runOf } from "./hand-made-runs.js";
+import type { ConditionRow } from "../../src/base/metrics/conditions.ts";
+import type { IsolationRow } from "../../src/base/metrics/isolation.ts";
+import { SECOND } from "../../src/base/units/time.ts";
+import type { RankedCause } from "../../src/report/causes.ts";
+import { describedConditions } from "../../src/report/condition-sentences.ts";
+import { furtherDetails } from "../../src/report/summary/details.ts";
+import { summaryOf } from "../../src/report/summary/summary.ts";
+import { detailsProblems } from "../answers/harness/details.ts";
+import { conditionRow, DB, partly } from "../hand-made.ts";
+import { inputOf, LOST_WRITES, type Run, runOf } from "./hand-made-runs.ts";
 
 function read(path: string): string {
   return readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");

@@ -1,8 +1,8 @@
 /** Tests the table of a what-if, on hand-made runs. */
 import { expect, it } from "vitest";
-import { measurement } from "../../src/base/metrics/metric-table.js";
-import { differenceOf, furtherRankings } from "../../src/report/data/difference.js";
-import { inputOf, runOf } from "./hand-made-runs.js";
+import { measurement } from "../../src/base/metrics/metric-table.ts";
+import { differenceOf, furtherRankings } from "../../src/report/data/difference.ts";
+import { inputOf, runOf } from "./hand-made-runs.ts";
 
 it.each([
   [3.64e-12, "same"],

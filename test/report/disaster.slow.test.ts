@@ -3,12 +3,12 @@
 import { join } from "node:path";
 import { parse } from "csv-parse/sync";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import type { FailureOutcome } from "../../src/outages/types.js";
-import type { Summary } from "../../src/report/summary/types.js";
-import { Workspace } from "../app/cli/harness.js";
-import { prose, sentenceWith } from "../printed-text.js";
-import { accessibilityProblems, NO_BROWSER, printedPages, scrollsSideways, useBrowser } from "./browser.js";
+import { present } from "../../src/base/assert.ts";
+import type { FailureOutcome } from "../../src/outages/types.ts";
+import type { Summary } from "../../src/report/summary/types.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { prose, sentenceWith } from "../printed-text.ts";
+import { accessibilityProblems, NO_BROWSER, printedPages, scrollsSideways, useBrowser } from "./browser.ts";
 
 const pool = (count: number): string =>
   `nodePools: [{ name: w, count: ${count}, allocatable: { cpu: "5", memory: 32Gi } }]`;

@@ -1,14 +1,14 @@
 /** The verdict over the parts of a dossier, and what they leave uncovered. */
 import { describe, expect, it } from "vitest";
-import type { VerdictStatus } from "../../src/assessment/label.js";
+import type { VerdictStatus } from "../../src/assessment/label.ts";
 import {
   type Alternative,
   notCovered,
   overallVerdict,
   type PrintedRun,
-} from "../../src/report/print/dossier.js";
-import { summaryParts } from "../../src/report/print/first-page.js";
-import type { Untried } from "../../src/report/print/untried.js";
+} from "../../src/report/print/dossier.ts";
+import { summaryParts } from "../../src/report/print/first-page.ts";
+import type { Untried } from "../../src/report/print/untried.ts";
 
 const UNTRIED: Untried = {
   failures: [

@@ -1,11 +1,11 @@
 /** The record of a drill, which belongs to the printed prediction. */
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { compareDrill } from "../../src/app/experiments/drill.js";
-import { openScenarioExperiment } from "../../src/app/experiments/scenario-experiment.js";
-import { inputsHash } from "../../src/experiments/input/provenance.js";
-import { Workspace } from "../app/cli/harness.js";
-import { writeStudy } from "./printed-study.js";
+import { compareDrill } from "../../src/app/experiments/drill.ts";
+import { openScenarioExperiment } from "../../src/app/experiments/scenario-experiment.ts";
+import { inputsHash } from "../../src/experiments/input/provenance.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { writeStudy } from "./printed-study.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,10 +1,10 @@
 /** Failure trials with runbooks end at different times. */
 import { describe, expect, it } from "vitest";
-import { bandOf } from "../../src/report/data/timeline-lines.js";
-import { runTimelineOf } from "../../src/report/data/timeline-run.js";
-import { measuredText } from "../../src/report/recovery-text.js";
-import { conditionRow, failureRow, seconds } from "../hand-made.js";
-import { runOf } from "./hand-made-runs.js";
+import { bandOf } from "../../src/report/data/timeline-lines.ts";
+import { runTimelineOf } from "../../src/report/data/timeline-run.ts";
+import { measuredText } from "../../src/report/recovery-text.ts";
+import { conditionRow, failureRow, seconds } from "../hand-made.ts";
+import { runOf } from "./hand-made-runs.ts";
 
 describe("the chart of a trial that ended before others", () => {
   it("ends with the trial", () => {

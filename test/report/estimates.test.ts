@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { summarise } from "../../src/experiments/statistics/summary.js";
-import { differenceText, estimateText } from "../../src/report/terminal/estimates.js";
+import { summarise } from "../../src/experiments/statistics/summary.ts";
+import { differenceText, estimateText } from "../../src/report/terminal/estimates.ts";
 
 function summaryOf(unit: string, valuesByPolicy: Readonly<Record<string, readonly number[]>>) {
   const runs = Object.entries(valuesByPolicy).flatMap(([policy, values]) =>

@@ -1,17 +1,17 @@
 /** The report on an etcd study. Its timeline must agree with the metrics that the tables give. */
 import { describe, expect, it } from "vitest";
-import { ETCD_STUDY } from "../../src/app/experiments/etcd.js";
-import { SECOND } from "../../src/base/units/time.js";
-import { HISTORY_LENGTH_MAX } from "../../src/etcd/standalone/history.js";
-import type { EtcdReplication } from "../../src/etcd/standalone/results.js";
-import { runEtcdVariant } from "../../src/etcd/standalone/run.js";
-import { formatProblem } from "../../src/kube/read/problems.js";
-import type { HeatMapData } from "../../src/report/data/chart-types.js";
-import { type EtcdReport, etcdReport } from "../../src/report/data/etcd.js";
-import type { Lane, Segment } from "../../src/report/data/timeline-types.js";
-import { loadEtcdStudy } from "../../src/scenario/etcd-study/etcd-study.js";
-import { CONSTANT_STUDY, metric } from "../etcd/standalone/support.js";
-import { memory } from "../scenario/support.js";
+import { ETCD_STUDY } from "../../src/app/experiments/etcd.ts";
+import { SECOND } from "../../src/base/units/time.ts";
+import { HISTORY_LENGTH_MAX } from "../../src/etcd/standalone/history.ts";
+import type { EtcdReplication } from "../../src/etcd/standalone/results.ts";
+import { runEtcdVariant } from "../../src/etcd/standalone/run.ts";
+import { formatProblem } from "../../src/kube/read/problems.ts";
+import type { HeatMapData } from "../../src/report/data/chart-types.ts";
+import { type EtcdReport, etcdReport } from "../../src/report/data/etcd.ts";
+import type { Lane, Segment } from "../../src/report/data/timeline-types.ts";
+import { loadEtcdStudy } from "../../src/scenario/etcd-study/etcd-study.ts";
+import { CONSTANT_STUDY, metric } from "../etcd/standalone/support.ts";
+import { memory } from "../scenario/support.ts";
 
 function simulated(spec: string, base = CONSTANT_STUDY) {
   const {

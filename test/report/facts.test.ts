@@ -1,17 +1,17 @@
 /** Tests that every output takes its part of the one ranked list of facts, using hand-made runs. */
 import { describe, expect, it } from "vitest";
-import { recoveryTable } from "../../src/assessment/judgement/recovery-table.js";
-import { scopeText, type TargetName, targetsOfScope } from "../../src/base/failures/target-names.js";
-import type { ConditionRow } from "../../src/base/metrics/conditions.js";
-import { measurement } from "../../src/base/metrics/metric-table.js";
-import { MINUTE } from "../../src/base/units/time.js";
-import { runVerdict } from "../../src/report/data/run.js";
-import { highlightsOf } from "../../src/report/data/run-highlights.js";
-import { SEVERITIES } from "../../src/report/summary/facts/fact.js";
-import { unstated } from "../../src/report/summary/prose.js";
-import { summaryOf } from "../../src/report/summary/summary.js";
-import { conditionRow, trialFacts } from "../hand-made.js";
-import { inputOf, LOST_WRITES, runOf } from "./hand-made-runs.js";
+import { recoveryTable } from "../../src/assessment/judgement/recovery-table.ts";
+import { scopeText, type TargetName, targetsOfScope } from "../../src/base/failures/target-names.ts";
+import type { ConditionRow } from "../../src/base/metrics/conditions.ts";
+import { measurement } from "../../src/base/metrics/metric-table.ts";
+import { MINUTE } from "../../src/base/units/time.ts";
+import { runVerdict } from "../../src/report/data/run.ts";
+import { highlightsOf } from "../../src/report/data/run-highlights.ts";
+import { SEVERITIES } from "../../src/report/summary/facts/fact.ts";
+import { unstated } from "../../src/report/summary/prose.ts";
+import { summaryOf } from "../../src/report/summary/summary.ts";
+import { conditionRow, trialFacts } from "../hand-made.ts";
+import { inputOf, LOST_WRITES, runOf } from "./hand-made-runs.ts";
 
 const NO_BACKUP = {
   unnoticedUs: 0,

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import type { FailureOutcome } from "../../src/outages/types.js";
-import { failureGroups } from "../../src/report/failure-groups.js";
-import { DB } from "../hand-made.js";
-import { inputOf, runOf } from "./hand-made-runs.js";
+import { present } from "../../src/base/assert.ts";
+import type { FailureOutcome } from "../../src/outages/types.ts";
+import { failureGroups } from "../../src/report/failure-groups.ts";
+import { DB } from "../hand-made.ts";
+import { inputOf, runOf } from "./hand-made-runs.ts";
 
 const OTHER = "statefulset/shop/other";
 const { recovery } = inputOf([runOf(0, [{ name: "db", seconds: 60 }])]);

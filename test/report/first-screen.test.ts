@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { measurement } from "../../src/base/metrics/metric-table.js";
-import { summaryOf } from "../../src/report/summary/summary.js";
-import { FIRST_SCREEN_LINES } from "../../src/report/terminal/screen.js";
-import { resultOf, rto, specOf } from "../assessment/challenge/support.js";
-import { app } from "../outages/company.js";
-import { inputOf, runOf, screenOf } from "./hand-made-runs.js";
+import { measurement } from "../../src/base/metrics/metric-table.ts";
+import { summaryOf } from "../../src/report/summary/summary.ts";
+import { FIRST_SCREEN_LINES } from "../../src/report/terminal/screen.ts";
+import { resultOf, rto, specOf } from "../assessment/challenge/support.ts";
+import { app } from "../outages/company.ts";
+import { inputOf, runOf, screenOf } from "./hand-made-runs.ts";
 
 const RUN = runOf(0, [{ name: "web", seconds: 30 }]);
 

@@ -1,21 +1,21 @@
 /** Hand-made runs, for the tests of the summary and of the report's data. */
 
-import { recoveryTable } from "../../src/assessment/judgement/recovery-table.js";
-import type { ScenarioResults } from "../../src/assessment/scenario-results.js";
-import { measurement } from "../../src/base/metrics/metric-table.js";
-import type { OutageRow } from "../../src/base/metrics/outages.js";
-import type { FailureRow, MetricValue } from "../../src/base/metrics/replication.js";
-import { MINUTE, SECOND } from "../../src/base/units/time.js";
-import { policyRankings } from "../../src/experiments/results/rankings.js";
-import { evaluateObjectives } from "../../src/experiments/runner/objectives.js";
-import { summarise } from "../../src/experiments/statistics/summary.js";
-import { policyComparison } from "../../src/report/comparison/policies.js";
-import type { Summary } from "../../src/report/summary/types.js";
-import { comparisonLines } from "../../src/report/terminal/comparison.js";
-import { firstScreenLines } from "../../src/report/terminal/first-screen.js";
-import { plainText } from "../../src/report/terminal/styles.js";
-import type { Objective } from "../../src/scenario/objectives.js";
-import { QUIET_RUN, trialFacts } from "../hand-made.js";
+import { recoveryTable } from "../../src/assessment/judgement/recovery-table.ts";
+import type { ScenarioResults } from "../../src/assessment/scenario-results.ts";
+import { measurement } from "../../src/base/metrics/metric-table.ts";
+import type { OutageRow } from "../../src/base/metrics/outages.ts";
+import type { FailureRow, MetricValue } from "../../src/base/metrics/replication.ts";
+import { MINUTE, SECOND } from "../../src/base/units/time.ts";
+import { policyRankings } from "../../src/experiments/results/rankings.ts";
+import { evaluateObjectives } from "../../src/experiments/runner/objectives.ts";
+import { summarise } from "../../src/experiments/statistics/summary.ts";
+import { policyComparison } from "../../src/report/comparison/policies.ts";
+import type { Summary } from "../../src/report/summary/types.ts";
+import { comparisonLines } from "../../src/report/terminal/comparison.ts";
+import { firstScreenLines } from "../../src/report/terminal/first-screen.ts";
+import { plainText } from "../../src/report/terminal/styles.ts";
+import type { Objective } from "../../src/scenario/objectives.ts";
+import { QUIET_RUN, trialFacts } from "../hand-made.ts";
 
 export type Run = ScenarioResults["runs"][number];
 

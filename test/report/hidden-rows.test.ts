@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import type { FailureOutcome, RecoveryRow } from "../../src/outages/types.js";
-import { failureCount } from "../../src/report/failure-groups.js";
-import { hiddenText } from "../../src/report/recovery-text.js";
+import type { FailureOutcome, RecoveryRow } from "../../src/outages/types.ts";
+import { failureCount } from "../../src/report/failure-groups.ts";
+import { hiddenText } from "../../src/report/recovery-text.ts";
 
 it("does not count a hidden row that is at risk as met", () => {
   const rows = [{ result: "met" }, { result: "met", atRisk: true }, { result: "missed", atRisk: true }];

@@ -1,6 +1,6 @@
 /** Checks that an imported log is reported as exact only while nothing in it is random. */
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { Workspace } from "../app/cli/harness.js";
+import { Workspace } from "../app/cli/harness.ts";
 
 /** Job 3 fits beside job 1, and ends before job 2 can start. */
 const LOG = `; MaxProcs: 4

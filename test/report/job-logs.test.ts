@@ -1,17 +1,17 @@
 /** Tests the first screen and the charts of a workload of jobs. */
 import { describe, expect, it } from "vitest";
-import { measurement } from "../../src/base/metrics/metric-table.js";
-import type { JobRow, Randomness } from "../../src/base/metrics/replication.js";
-import { randomnessOf } from "../../src/cluster/results/randomness.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { constantWarnings, summarise } from "../../src/experiments/statistics/summary.js";
-import { policyComparisonTable } from "../../src/report/comparison/policy-columns.js";
-import { ganttChart } from "../../src/report/data/gantt.js";
-import { ganttLayout } from "../../src/report/data/gantt-layout.js";
-import type { RunReportInput } from "../../src/report/data/run.js";
-import { summaryOf } from "../../src/report/summary/summary.js";
-import { failureModel, modelWith, partly, runFacts, seconds } from "../hand-made.js";
-import { inputOf, type Run, runOf } from "./hand-made-runs.js";
+import { measurement } from "../../src/base/metrics/metric-table.ts";
+import type { JobRow, Randomness } from "../../src/base/metrics/replication.ts";
+import { randomnessOf } from "../../src/cluster/results/randomness.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { constantWarnings, summarise } from "../../src/experiments/statistics/summary.ts";
+import { policyComparisonTable } from "../../src/report/comparison/policy-columns.ts";
+import { ganttChart } from "../../src/report/data/gantt.ts";
+import { ganttLayout } from "../../src/report/data/gantt-layout.ts";
+import type { RunReportInput } from "../../src/report/data/run.ts";
+import { summaryOf } from "../../src/report/summary/summary.ts";
+import { failureModel, modelWith, partly, runFacts, seconds } from "../hand-made.ts";
+import { inputOf, type Run, runOf } from "./hand-made-runs.ts";
 
 /** A run in which the users ann and bob have these mean waits. */
 function logRun(policy: string, [ann = 0, bob = 0]: number[], randomness: Randomness = "none", nth = 0): Run {

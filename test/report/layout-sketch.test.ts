@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { sketchOf } from "../../src/report/layout-sketch.js";
-import { type DataCase, DB, specOf } from "../cluster/cluster-set/data-support.js";
-import { MAIN, STANDBY, twoClusters } from "../cluster/cluster-set/support.js";
-import { compiledOf } from "../cluster/scenarios.js";
+import { sketchOf } from "../../src/report/layout-sketch.ts";
+import { type DataCase, DB, specOf } from "../cluster/cluster-set/data-support.ts";
+import { MAIN, STANDBY, twoClusters } from "../cluster/cluster-set/support.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
 
 function sketchWith(data: DataCase) {
   return sketchOf(compiledOf(JSON.stringify(twoClusters(specOf(data)))).model);

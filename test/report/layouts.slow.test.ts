@@ -1,21 +1,21 @@
 /** Tests how layouts are ranked and described, on hand-made runs. */
 import { describe, expect, it } from "vitest";
-import { rankLayouts } from "../../src/assessment/choice/layouts/layout-ranking.js";
-import type { LayoutView } from "../../src/assessment/choice/layouts/layouts-view.js";
-import { judgeVerdicts } from "../../src/assessment/judgement/judge-scenario.js";
-import { recoveryTable } from "../../src/assessment/judgement/recovery-table.js";
-import { measurement } from "../../src/base/metrics/metric-table.js";
-import type { Certainty, FailureRow } from "../../src/base/metrics/replication.js";
-import { MINUTE, SECOND } from "../../src/base/units/time.js";
-import { layoutsComparison } from "../../src/report/comparison/layouts.js";
-import { layoutsReport } from "../../src/report/data/layouts.js";
-import { layoutsAnswer } from "../../src/report/summary/variants.js";
-import { layoutLines } from "../../src/report/terminal/layouts.js";
-import { plainText } from "../../src/report/terminal/styles.js";
-import type { Objective } from "../../src/scenario/objectives.js";
-import { trialFacts } from "../hand-made.js";
-import { cellOf } from "./comparison/cells.js";
-import { inputOf, RTO, type Run, runOf } from "./hand-made-runs.js";
+import { rankLayouts } from "../../src/assessment/choice/layouts/layout-ranking.ts";
+import type { LayoutView } from "../../src/assessment/choice/layouts/layouts-view.ts";
+import { judgeVerdicts } from "../../src/assessment/judgement/judge-scenario.ts";
+import { recoveryTable } from "../../src/assessment/judgement/recovery-table.ts";
+import { measurement } from "../../src/base/metrics/metric-table.ts";
+import type { Certainty, FailureRow } from "../../src/base/metrics/replication.ts";
+import { MINUTE, SECOND } from "../../src/base/units/time.ts";
+import { layoutsComparison } from "../../src/report/comparison/layouts.ts";
+import { layoutsReport } from "../../src/report/data/layouts.ts";
+import { layoutsAnswer } from "../../src/report/summary/variants.ts";
+import { layoutLines } from "../../src/report/terminal/layouts.ts";
+import { plainText } from "../../src/report/terminal/styles.ts";
+import type { Objective } from "../../src/scenario/objectives.ts";
+import { trialFacts } from "../hand-made.ts";
+import { cellOf } from "./comparison/cells.ts";
+import { inputOf, RTO, type Run, runOf } from "./hand-made-runs.ts";
 
 const EMPTY_SKETCH = { sites: [], clusters: [], replication: [] };
 

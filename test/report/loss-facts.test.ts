@@ -1,16 +1,16 @@
 /** Explains lost writes and missed recovery times in hand-made runs. */
 
 import { describe, expect, it } from "vitest";
-import type { ScenarioResults } from "../../src/assessment/scenario-results.js";
-import type { ConditionRow } from "../../src/base/metrics/conditions.js";
-import { measurement } from "../../src/base/metrics/metric-table.js";
-import type { SyncStore } from "../../src/outages/store-traits.js";
-import { dataFacts } from "../../src/report/summary/facts/data.js";
-import { expiryFacts } from "../../src/report/summary/facts/expiry.js";
-import type { FactSources } from "../../src/report/summary/facts/fact.js";
-import { PolicyResults } from "../../src/report/summary/spread.js";
-import { causeRow, conditionRow, DB, failureRow, partly, seconds } from "../hand-made.js";
-import { inputOf, LOST_WRITES, RTO, type Run, runOf } from "./hand-made-runs.js";
+import type { ScenarioResults } from "../../src/assessment/scenario-results.ts";
+import type { ConditionRow } from "../../src/base/metrics/conditions.ts";
+import { measurement } from "../../src/base/metrics/metric-table.ts";
+import type { SyncStore } from "../../src/outages/store-traits.ts";
+import { dataFacts } from "../../src/report/summary/facts/data.ts";
+import { expiryFacts } from "../../src/report/summary/facts/expiry.ts";
+import type { FactSources } from "../../src/report/summary/facts/fact.ts";
+import { PolicyResults } from "../../src/report/summary/spread.ts";
+import { causeRow, conditionRow, DB, failureRow, partly, seconds } from "../hand-made.ts";
+import { inputOf, LOST_WRITES, RTO, type Run, runOf } from "./hand-made-runs.ts";
 
 function sourcesOf(input: ScenarioResults): FactSources {
   return partly<FactSources>({ input, results: new PolicyResults(input, "default") });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { PlanPool } from "../../src/capacity/pools.js";
-import { moneyOf } from "../../src/report/plan/money.js";
+import type { PlanPool } from "../../src/capacity/pools.ts";
+import { moneyOf } from "../../src/report/plan/money.ts";
 
 function money(currency: string, priced: PlanPool["priced"] = "hourly") {
   return moneyOf({ currency, pools: [{ name: "a/b", group: "b", min: 0, max: 9, price: 1, priced }] });

@@ -1,15 +1,15 @@
 /** Shows hand-made objectives and their margins in the terminal and in the short report. */
 import { describe, expect, it } from "vitest";
-import type { Margin } from "../../src/assessment/margins/types.js";
-import { briefOf } from "../../src/report/data/run-brief.js";
-import { marginRows } from "../../src/report/margin-text.js";
-import type { ObjectiveResult, Summary } from "../../src/report/summary/types.js";
-import { marginSection } from "../../src/report/terminal/margins.js";
-import { objectiveSection, spareLines } from "../../src/report/terminal/objectives.js";
-import { fittedLines, type Section } from "../../src/report/terminal/screen.js";
-import { plainText } from "../../src/report/terminal/styles.js";
-import { DB, type Partly, partly } from "../hand-made.js";
-import { RTO } from "./hand-made-runs.js";
+import type { Margin } from "../../src/assessment/margins/types.ts";
+import { briefOf } from "../../src/report/data/run-brief.ts";
+import { marginRows } from "../../src/report/margin-text.ts";
+import type { ObjectiveResult, Summary } from "../../src/report/summary/types.ts";
+import { marginSection } from "../../src/report/terminal/margins.ts";
+import { objectiveSection, spareLines } from "../../src/report/terminal/objectives.ts";
+import { fittedLines, type Section } from "../../src/report/terminal/screen.ts";
+import { plainText } from "../../src/report/terminal/styles.ts";
+import { DB, type Partly, partly } from "../hand-made.ts";
+import { RTO } from "./hand-made-runs.ts";
 
 const MET = partly<ObjectiveResult>({
   objective: RTO,

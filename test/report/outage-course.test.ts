@@ -1,13 +1,13 @@
 /** Tests the sentences about what happened around the longest outage. */
 import { describe, expect, it } from "vitest";
-import type { CauseRow } from "../../src/base/metrics/causes.js";
-import type { ConditionRow } from "../../src/base/metrics/conditions.js";
-import { MINUTE, SECOND } from "../../src/base/units/time.js";
-import { furtherOutageSentence, scalingSentence } from "../../src/report/summary/outage-course.js";
-import { serviceRows } from "../../src/report/summary/services.js";
-import { PolicyResults } from "../../src/report/summary/spread.js";
-import { summaryOf } from "../../src/report/summary/summary.js";
-import { inputOf, type Run, runOf } from "./hand-made-runs.js";
+import type { CauseRow } from "../../src/base/metrics/causes.ts";
+import type { ConditionRow } from "../../src/base/metrics/conditions.ts";
+import { MINUTE, SECOND } from "../../src/base/units/time.ts";
+import { furtherOutageSentence, scalingSentence } from "../../src/report/summary/outage-course.ts";
+import { serviceRows } from "../../src/report/summary/services.ts";
+import { PolicyResults } from "../../src/report/summary/spread.ts";
+import { summaryOf } from "../../src/report/summary/summary.ts";
+import { inputOf, type Run, runOf } from "./hand-made-runs.ts";
 
 describe("a recovery long after the repair", () => {
   const cause = (

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { verdictOf } from "../../src/report/data/verdict.js";
+import { verdictOf } from "../../src/report/data/verdict.ts";
 
 it("names an unchanged placeholder in the verdict of a page", () => {
   const verdict = {

@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { afterAll, describe, expect, it } from "vitest";
-import { Workspace } from "../app/cli/harness.js";
-import { cutTables, NO_BROWSER, printedPages, useBrowser } from "./browser.js";
+import { Workspace } from "../app/cli/harness.ts";
+import { cutTables, NO_BROWSER, printedPages, useBrowser } from "./browser.ts";
 
 const POOLS = `[
   { name: app, count: 2, price: 0.4, procurement: { purchasePrice: 9000 }, allocatable: { cpu: "8", memory: 32Gi } },

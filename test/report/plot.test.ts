@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { plotLines } from "../../src/report/terminal/plot.js";
+import { plotLines } from "../../src/report/terminal/plot.ts";
 
 describe("the text scatter plot", () => {
   it("puts 0 left of the logarithmic x axis, and the largest values at the right and the top", () => {

@@ -1,15 +1,15 @@
 /** Tests the table of a comparison of policies and its first screen, on hand-made runs. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { measurement } from "../../src/base/metrics/metric-table.js";
-import { withRepairWaits } from "../../src/base/metrics/repair-waits.js";
-import type { FailureRow } from "../../src/base/metrics/replication.js";
-import { SECOND } from "../../src/base/units/time.js";
-import { policiesCsv } from "../../src/report/policies-csv.js";
-import { summaryOf } from "../../src/report/summary/summary.js";
-import { differenceText } from "../../src/report/terminal/estimates.js";
-import { failureRow, QUIET_RUN, spansEndingAt, WEB } from "../hand-made.js";
-import { inputOf, RTO, runOf, screenOf } from "./hand-made-runs.js";
+import { present } from "../../src/base/assert.ts";
+import { measurement } from "../../src/base/metrics/metric-table.ts";
+import { withRepairWaits } from "../../src/base/metrics/repair-waits.ts";
+import type { FailureRow } from "../../src/base/metrics/replication.ts";
+import { SECOND } from "../../src/base/units/time.ts";
+import { policiesCsv } from "../../src/report/policies-csv.ts";
+import { summaryOf } from "../../src/report/summary/summary.ts";
+import { differenceText } from "../../src/report/terminal/estimates.ts";
+import { failureRow, QUIET_RUN, spansEndingAt, WEB } from "../hand-made.ts";
+import { inputOf, RTO, runOf, screenOf } from "./hand-made-runs.ts";
 
 describe("a recovery time is marked as a wait for the repair", () => {
   const endedUs = 130 * SECOND;

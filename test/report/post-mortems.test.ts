@@ -3,10 +3,10 @@
  * summary of the run must say what happened and why.
  */
 import { expect, it } from "vitest";
-import { simulate } from "../../src/cluster/simulate.js";
-import { conditionSentences } from "../../src/report/condition-sentences.js";
-import { incidentSentence, incidentsOf } from "../../src/report/incidents.js";
-import { compiledOf } from "../cluster/scenarios.js";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { conditionSentences } from "../../src/report/condition-sentences.ts";
+import { incidentSentence, incidentsOf } from "../../src/report/incidents.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
 
 interface Case {
   /** The incident that the case is modelled on. */

@@ -1,14 +1,14 @@
 /** The data of the printed prediction. */
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { runReport } from "../../src/app/experiments/scenario.js";
-import { openScenarioExperiment } from "../../src/app/experiments/scenario-experiment.js";
-import { evaluateInMemory } from "../../src/experiments/execution/in-memory.js";
-import type { RunReport } from "../../src/report/data/run.js";
-import { notCovered } from "../../src/report/print/dossier.js";
-import type { Prediction } from "../../src/report/print/prediction.js";
-import { Workspace } from "../app/cli/harness.js";
-import { MARKUP, writeStudy } from "./printed-study.js";
+import { runReport } from "../../src/app/experiments/scenario.ts";
+import { openScenarioExperiment } from "../../src/app/experiments/scenario-experiment.ts";
+import { evaluateInMemory } from "../../src/experiments/execution/in-memory.ts";
+import type { RunReport } from "../../src/report/data/run.ts";
+import { notCovered } from "../../src/report/print/dossier.ts";
+import type { Prediction } from "../../src/report/print/prediction.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { MARKUP, writeStudy } from "./printed-study.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -2,11 +2,11 @@
 import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { openScenarioExperiment } from "../../src/app/experiments/scenario-experiment.js";
-import type { ExperimentInputOptions } from "../../src/experiments/input/options.js";
-import { inputsHash } from "../../src/experiments/input/provenance.js";
-import { Workspace } from "../app/cli/harness.js";
-import { writeStudy } from "./printed-study.js";
+import { openScenarioExperiment } from "../../src/app/experiments/scenario-experiment.ts";
+import type { ExperimentInputOptions } from "../../src/experiments/input/options.ts";
+import { inputsHash } from "../../src/experiments/input/provenance.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { writeStudy } from "./printed-study.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

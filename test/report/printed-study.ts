@@ -1,7 +1,7 @@
 /** A study that is small enough for a quick test: 2.4 cores of work, and a runbook for the loss of the city. */
 import { stringify } from "yaml";
-import type { Workspace } from "../app/cli/harness.js";
-import { nodePool, serviceOf, workloadOf } from "../small-scenario.js";
+import type { Workspace } from "../app/cli/harness.ts";
+import { nodePool, serviceOf, workloadOf } from "../small-scenario.ts";
 
 const DB = "statefulset/default/db";
 const centre = (name: string) => ({ name, nodePools: [nodePool("app", 2)] });

@@ -1,18 +1,18 @@
 /** Tests what a comparison recommends, and how its table describes the runs behind that. */
 
 import { describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { type MetricName, measurement } from "../../src/base/metrics/metric-table.js";
-import { withTurns } from "../../src/experiments/results/rankings.js";
-import { recoveriesOf, slowerRecovery } from "../../src/experiments/statistics/slower-recovery.js";
-import { tableNotes } from "../../src/report/comparison/marks.js";
-import { policyComparisonTable } from "../../src/report/comparison/policy-columns.js";
-import { slowerSentence } from "../../src/report/summary/choice-text.js";
-import { tieSentences } from "../../src/report/summary/ranking-text.js";
-import { summaryOf } from "../../src/report/summary/summary.js";
-import { clairvoyantAmong } from "../../src/scenario/plugin-points.js";
-import { compiledOf } from "../cluster/scenarios.js";
-import { inputOf, RTO, runOf } from "./hand-made-runs.js";
+import { present } from "../../src/base/assert.ts";
+import { type MetricName, measurement } from "../../src/base/metrics/metric-table.ts";
+import { withTurns } from "../../src/experiments/results/rankings.ts";
+import { recoveriesOf, slowerRecovery } from "../../src/experiments/statistics/slower-recovery.ts";
+import { tableNotes } from "../../src/report/comparison/marks.ts";
+import { policyComparisonTable } from "../../src/report/comparison/policy-columns.ts";
+import { slowerSentence } from "../../src/report/summary/choice-text.ts";
+import { tieSentences } from "../../src/report/summary/ranking-text.ts";
+import { summaryOf } from "../../src/report/summary/summary.ts";
+import { clairvoyantAmong } from "../../src/scenario/plugin-points.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
+import { inputOf, RTO, runOf } from "./hand-made-runs.ts";
 
 function compared(values: Readonly<Record<string, readonly number[]>>, metric: MetricName = "nodesUsed") {
   const runs = Object.entries(values).flatMap(([policy, own]) =>

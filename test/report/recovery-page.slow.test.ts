@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import { parse } from "csv-parse/sync";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { RunReport } from "../../src/report/data/run.js";
-import { deployment, Workspace } from "../app/cli/harness.js";
+import type { RunReport } from "../../src/report/data/run.ts";
+import { deployment, Workspace } from "../app/cli/harness.ts";
 import {
   accessibilityProblems,
   cutTables,
@@ -11,7 +11,7 @@ import {
   printedPages,
   scrollsSideways,
   useBrowser,
-} from "./browser.js";
+} from "./browser.ts";
 
 const POOL = 'nodePools: [{ name: w, count: 6, allocatable: { cpu: "4", memory: 8Gi } }]';
 /** It has 14 failures. Both replicas are lost with the region, and at most one with a node. */

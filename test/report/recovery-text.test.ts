@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { resultCell } from "../../src/report/recovery-text.js";
-import { inputOf, runOf } from "./hand-made-runs.js";
+import { present } from "../../src/base/assert.ts";
+import { resultCell } from "../../src/report/recovery-text.ts";
+import { inputOf, runOf } from "./hand-made-runs.ts";
 
 describe("the result of a failure", () => {
   const { recovery } = inputOf([runOf(0, [{ name: "db", seconds: 60 }])]);

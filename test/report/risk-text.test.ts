@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import type { ReportedRisk } from "../../src/assessment/challenge/reported-risks.js";
-import { fixesLoss, riskClause, riskFixText, riskGroups } from "../../src/report/risk-text.js";
-import { DB, type Partly, partly, WEB } from "../hand-made.js";
+import type { ReportedRisk } from "../../src/assessment/challenge/reported-risks.ts";
+import { fixesLoss, riskClause, riskFixText, riskGroups } from "../../src/report/risk-text.ts";
+import { DB, type Partly, partly, WEB } from "../hand-made.ts";
 
 const FIX = {
   simulated: true,

@@ -1,17 +1,17 @@
 /** Tests the data of the run report, using hand-made runs. */
 import { describe, expect, it } from "vitest";
-import type { ScenarioResults } from "../../src/assessment/scenario-results.js";
-import type { ConditionRow } from "../../src/base/metrics/conditions.js";
-import { measurement } from "../../src/base/metrics/metric-table.js";
-import { SECOND } from "../../src/base/units/time.js";
-import { runVerdict } from "../../src/report/data/run.js";
-import { breakdownsOf } from "../../src/report/data/run-breakdowns.js";
-import { pendingGroups } from "../../src/report/summary/facts/capacity.js";
-import { isolationResults } from "../../src/report/summary/facts/isolation.js";
-import { PolicyResults } from "../../src/report/summary/spread.js";
-import { summaryOf } from "../../src/report/summary/summary.js";
-import { partly } from "../hand-made.js";
-import { inputOf, RTO, type Run, runOf, SOMETIMES_DOWN } from "./hand-made-runs.js";
+import type { ScenarioResults } from "../../src/assessment/scenario-results.ts";
+import type { ConditionRow } from "../../src/base/metrics/conditions.ts";
+import { measurement } from "../../src/base/metrics/metric-table.ts";
+import { SECOND } from "../../src/base/units/time.ts";
+import { runVerdict } from "../../src/report/data/run.ts";
+import { breakdownsOf } from "../../src/report/data/run-breakdowns.ts";
+import { pendingGroups } from "../../src/report/summary/facts/capacity.ts";
+import { isolationResults } from "../../src/report/summary/facts/isolation.ts";
+import { PolicyResults } from "../../src/report/summary/spread.ts";
+import { summaryOf } from "../../src/report/summary/summary.ts";
+import { partly } from "../hand-made.ts";
+import { inputOf, RTO, type Run, runOf, SOMETIMES_DOWN } from "./hand-made-runs.ts";
 
 function numbersOf(input: ScenarioResults) {
   return runVerdict({ input, summary: summaryOf(input) }).numbers;

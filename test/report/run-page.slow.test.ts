@@ -4,8 +4,8 @@
  */
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { deployment, Workspace } from "../app/cli/harness.js";
-import { accessibilityProblems, cutTables, NO_BROWSER, scrollsSideways, useBrowser } from "./browser.js";
+import { deployment, Workspace } from "../app/cli/harness.ts";
+import { accessibilityProblems, cutTables, NO_BROWSER, scrollsSideways, useBrowser } from "./browser.ts";
 
 /**
  * A text with HTML and scripts in it. The scenario uses it as its opening comment, which becomes the report's

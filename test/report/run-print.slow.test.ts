@@ -1,9 +1,9 @@
 /** The report of a run on paper. test/app/web/page.slow.test.ts prints it from the web page. */
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { Workspace } from "../app/cli/harness.js";
-import { NO_BROWSER, printedPages, printedText, useBrowser } from "./browser.js";
-import { MARKUP, writeStudy } from "./printed-study.js";
+import { Workspace } from "../app/cli/harness.ts";
+import { NO_BROWSER, printedPages, printedText, useBrowser } from "./browser.ts";
+import { MARKUP, writeStudy } from "./printed-study.ts";
 
 describe.skipIf(NO_BROWSER)("the printed report of a run", { timeout: 300_000 }, () => {
   const open = useBrowser();

@@ -1,12 +1,12 @@
 /** Orders hand-made sentences into a verdict. Each objective's sentence is its metric and status. */
 import { describe, expect, it } from "vitest";
-import type { Judgement } from "../../src/assessment/judgement/judge.js";
-import type { Reason } from "../../src/assessment/judgement/reasons.js";
-import { type FailureOutcome, REQUIREMENTS } from "../../src/outages/types.js";
-import { scenarioVerdict } from "../../src/report/summary/scenario-verdict.js";
-import type { ObjectiveResult } from "../../src/report/summary/types.js";
-import { DB, type Partly, partly, WEB } from "../hand-made.js";
-import { inputOf, RTO, runOf } from "./hand-made-runs.js";
+import type { Judgement } from "../../src/assessment/judgement/judge.ts";
+import type { Reason } from "../../src/assessment/judgement/reasons.ts";
+import { type FailureOutcome, REQUIREMENTS } from "../../src/outages/types.ts";
+import { scenarioVerdict } from "../../src/report/summary/scenario-verdict.ts";
+import type { ObjectiveResult } from "../../src/report/summary/types.ts";
+import { DB, type Partly, partly, WEB } from "../hand-made.ts";
+import { inputOf, RTO, runOf } from "./hand-made-runs.ts";
 
 type Policy = Partly<Parameters<typeof scenarioVerdict>[2][number]>;
 type Failures = Partly<FailureOutcome>[];

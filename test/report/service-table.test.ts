@@ -2,12 +2,12 @@
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import { present } from "../../src/base/assert.js";
-import { boundsOf } from "../../src/report/data/service-table.js";
-import { firstRows } from "../../src/report/ui/result/first-rows.js";
-import { runReportIn, serviceTableProblems } from "../answers/harness/service-table.js";
-import { Workspace } from "../app/cli/harness.js";
-import { nodePool, serviceOf, sizedWorkload, workloadOf } from "../small-scenario.js";
+import { present } from "../../src/base/assert.ts";
+import { boundsOf } from "../../src/report/data/service-table.ts";
+import { firstRows } from "../../src/report/ui/result/first-rows.ts";
+import { runReportIn, serviceTableProblems } from "../answers/harness/service-table.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { nodePool, serviceOf, sizedWorkload, workloadOf } from "../small-scenario.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import type { ConditionRow } from "../../src/base/metrics/conditions.js";
-import { wasStarting } from "../../src/outages/recovery-time.js";
-import { summaryOf } from "../../src/report/summary/summary.js";
-import { partly, seconds } from "../hand-made.js";
-import { inputOf, RTO, type Run, runOf } from "./hand-made-runs.js";
+import type { ConditionRow } from "../../src/base/metrics/conditions.ts";
+import { wasStarting } from "../../src/outages/recovery-time.ts";
+import { summaryOf } from "../../src/report/summary/summary.ts";
+import { partly, seconds } from "../hand-made.ts";
+import { inputOf, RTO, type Run, runOf } from "./hand-made-runs.ts";
 
 function startingRun(from: number, until: number, rtoSeconds = 12): Run {
   const start = partly<ConditionRow>({

@@ -1,22 +1,22 @@
 /** What the screen and the dossier say about a generated study: Web calls api, whose only replica calls an asynchronous database. */
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { openLayoutsExperiment } from "../../src/app/experiments/layouts.js";
-import { runReport } from "../../src/app/experiments/scenario.js";
-import { openScenarioExperiment } from "../../src/app/experiments/scenario-experiment.js";
-import { layoutsOnPage, pageText } from "../../src/app/web/page/page-advice.js";
-import { present } from "../../src/base/assert.js";
-import { displayed, withDisplayNames } from "../../src/base/display-names.js";
-import { evaluateInMemory } from "../../src/experiments/execution/in-memory.js";
-import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
-import { layoutsReport } from "../../src/report/data/layouts.js";
-import type { RunReport } from "../../src/report/data/run.js";
-import { sourcedInputsOf } from "../../src/report/print/inputs.js";
-import { printedLayouts } from "../../src/report/print/layouts.js";
-import { compile } from "../../src/scenario/compile/compile.js";
-import { parseScenario } from "../../src/scenario/scenario.js";
-import { Workspace } from "../app/cli/harness.js";
-import { studyOf, tableWith } from "../scenario/init/generated-study.js";
+import { openLayoutsExperiment } from "../../src/app/experiments/layouts.ts";
+import { runReport } from "../../src/app/experiments/scenario.ts";
+import { openScenarioExperiment } from "../../src/app/experiments/scenario-experiment.ts";
+import { layoutsOnPage, pageText } from "../../src/app/web/page/page-advice.ts";
+import { present } from "../../src/base/assert.ts";
+import { displayed, withDisplayNames } from "../../src/base/display-names.ts";
+import { evaluateInMemory } from "../../src/experiments/execution/in-memory.ts";
+import { NO_FILES, withTexts } from "../../src/kube/read/texts.ts";
+import { layoutsReport } from "../../src/report/data/layouts.ts";
+import type { RunReport } from "../../src/report/data/run.ts";
+import { sourcedInputsOf } from "../../src/report/print/inputs.ts";
+import { printedLayouts } from "../../src/report/print/layouts.ts";
+import { compile } from "../../src/scenario/compile/compile.ts";
+import { parseScenario } from "../../src/scenario/scenario.ts";
+import { Workspace } from "../app/cli/harness.ts";
+import { studyOf, tableWith } from "../scenario/init/generated-study.ts";
 
 const TABLE = `name,replicas,cpu,memory,calls,profile,Local RTO
 Web,3,500m,1Gi,api,stateless,10m

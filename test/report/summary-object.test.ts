@@ -1,13 +1,13 @@
 /** Tests the summary and its terminal form, using hand-made runs. */
 import { describe, expect, it } from "vitest";
-import { renderedLine, usesColour } from "../../src/app/cli/colour.js";
-import type { ScenarioResults } from "../../src/assessment/scenario-results.js";
-import type { ConditionRow } from "../../src/base/metrics/conditions.js";
-import { measurement } from "../../src/base/metrics/metric-table.js";
-import { DAY, MINUTE, SECOND } from "../../src/base/units/time.js";
-import { assumptionsText, tableRemarks } from "../../src/report/summary/prose.js";
-import { summaryOf } from "../../src/report/summary/summary.js";
-import { commandLines, headedBlocks, wrapped } from "../../src/report/terminal/wrap.js";
+import { renderedLine, usesColour } from "../../src/app/cli/colour.ts";
+import type { ScenarioResults } from "../../src/assessment/scenario-results.ts";
+import type { ConditionRow } from "../../src/base/metrics/conditions.ts";
+import { measurement } from "../../src/base/metrics/metric-table.ts";
+import { DAY, MINUTE, SECOND } from "../../src/base/units/time.ts";
+import { assumptionsText, tableRemarks } from "../../src/report/summary/prose.ts";
+import { summaryOf } from "../../src/report/summary/summary.ts";
+import { commandLines, headedBlocks, wrapped } from "../../src/report/terminal/wrap.ts";
 import {
   screenOf as firstScreenOf,
   inputOf,
@@ -16,7 +16,7 @@ import {
   type Run,
   runOf,
   SOMETIMES_DOWN,
-} from "./hand-made-runs.js";
+} from "./hand-made-runs.ts";
 
 function screenOf(input: ScenarioResults): string[] {
   const summary = summaryOf(

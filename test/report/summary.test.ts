@@ -1,18 +1,18 @@
 /** Tests the sentences about failures and conditions, using hand-made results. */
 
 import { describe, expect, it } from "vitest";
-import type { ScenarioResults } from "../../src/assessment/scenario-results.js";
-import type { ConditionRow, LaunchCount } from "../../src/base/metrics/conditions.js";
-import { percentText } from "../../src/base/metrics/metric-text.js";
-import type { FailureRow } from "../../src/base/metrics/replication.js";
-import { durationText } from "../../src/base/units/duration-text.js";
-import { MINUTE, SECOND } from "../../src/base/units/time.js";
-import { listText, nameText, subjectText } from "../../src/base/words.js";
-import { WORKLOAD_KINDS } from "../../src/kube/rules/workload-kinds.js";
-import { conditionSentences } from "../../src/report/condition-sentences.js";
-import { incidentSentence } from "../../src/report/incidents.js";
-import { meanBreakdowns } from "../../src/report/mean-breakdowns.js";
-import { QUIET_RUN, trialFacts } from "../hand-made.js";
+import type { ScenarioResults } from "../../src/assessment/scenario-results.ts";
+import type { ConditionRow, LaunchCount } from "../../src/base/metrics/conditions.ts";
+import { percentText } from "../../src/base/metrics/metric-text.ts";
+import type { FailureRow } from "../../src/base/metrics/replication.ts";
+import { durationText } from "../../src/base/units/duration-text.ts";
+import { MINUTE, SECOND } from "../../src/base/units/time.ts";
+import { listText, nameText, subjectText } from "../../src/base/words.ts";
+import { WORKLOAD_KINDS } from "../../src/kube/rules/workload-kinds.ts";
+import { conditionSentences } from "../../src/report/condition-sentences.ts";
+import { incidentSentence } from "../../src/report/incidents.ts";
+import { meanBreakdowns } from "../../src/report/mean-breakdowns.ts";
+import { QUIET_RUN, trialFacts } from "../hand-made.ts";
 
 /**
  * Returns the result row for a node that loses power at 3m. The request success rate recovers after `rto`

@@ -1,12 +1,12 @@
 /** Tests the statements on the capacity that a failure leaves. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import type { Survivors } from "../../src/outages/survivor-types.js";
-import type { FailureOutcome } from "../../src/outages/types.js";
-import { loadRows } from "../../src/report/print/load.js";
-import { summaryOf } from "../../src/report/summary/summary.js";
-import { capacitySentences, loadSentences } from "../../src/report/survivor-text.js";
-import { inputOf, runOf } from "./hand-made-runs.js";
+import { present } from "../../src/base/assert.ts";
+import type { Survivors } from "../../src/outages/survivor-types.ts";
+import type { FailureOutcome } from "../../src/outages/types.ts";
+import { loadRows } from "../../src/report/print/load.ts";
+import { summaryOf } from "../../src/report/summary/summary.ts";
+import { capacitySentences, loadSentences } from "../../src/report/survivor-text.ts";
+import { inputOf, runOf } from "./hand-made-runs.ts";
 
 const WEB = "deployment/default/web";
 const summary = summaryOf(inputOf([runOf(0, [{ name: "db", seconds: 60 }])]));

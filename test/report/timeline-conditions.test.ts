@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import type { CauseRow } from "../../src/base/metrics/causes.js";
-import type { ConditionRow } from "../../src/base/metrics/conditions.js";
-import { SECOND } from "../../src/base/units/time.js";
-import { causeLanes, conditionLanes } from "../../src/report/data/timeline-conditions.js";
-import type { Lane } from "../../src/report/data/timeline-types.js";
+import type { CauseRow } from "../../src/base/metrics/causes.ts";
+import type { ConditionRow } from "../../src/base/metrics/conditions.ts";
+import { SECOND } from "../../src/base/units/time.ts";
+import { causeLanes, conditionLanes } from "../../src/report/data/timeline-conditions.ts";
+import type { Lane } from "../../src/report/data/timeline-types.ts";
 
 const segmentsOf = (lanes: readonly Lane[]) =>
   lanes.map(({ label, segments }) => [

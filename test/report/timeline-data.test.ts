@@ -1,18 +1,18 @@
 /** The timeline's data and shapes: what is drawn and exported must be what was simulated. */
 import { parse } from "csv-parse/sync";
 import { describe, expect, it } from "vitest";
-import type { FailureRow } from "../../src/base/metrics/replication.js";
-import { SECOND } from "../../src/base/units/time.js";
-import { RandomStreams } from "../../src/engine/random.js";
-import { timelineOf } from "../../src/report/data/timeline.js";
-import { earlyActivity } from "../../src/report/data/timeline-activity.js";
-import { lanesCsv, seriesCsv } from "../../src/report/data/timeline-csv.js";
-import { downsampled, entryAt, lineOf } from "../../src/report/data/timeline-lines.js";
-import { groupedMarks } from "../../src/report/data/timeline-replay.js";
-import { runTimelineOf, type TimelineRun } from "../../src/report/data/timeline-run.js";
-import type { Line, Segment } from "../../src/report/data/timeline-types.js";
-import { seriesValueText, timeTicks, valueTicks, within, zoomed } from "../../src/report/ui/timeline/axis.js";
-import { boxesOf, cornersOf } from "../../src/report/ui/timeline/shapes.js";
+import type { FailureRow } from "../../src/base/metrics/replication.ts";
+import { SECOND } from "../../src/base/units/time.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { timelineOf } from "../../src/report/data/timeline.ts";
+import { earlyActivity } from "../../src/report/data/timeline-activity.ts";
+import { lanesCsv, seriesCsv } from "../../src/report/data/timeline-csv.ts";
+import { downsampled, entryAt, lineOf } from "../../src/report/data/timeline-lines.ts";
+import { groupedMarks } from "../../src/report/data/timeline-replay.ts";
+import { runTimelineOf, type TimelineRun } from "../../src/report/data/timeline-run.ts";
+import type { Line, Segment } from "../../src/report/data/timeline-types.ts";
+import { seriesValueText, timeTicks, valueTicks, within, zoomed } from "../../src/report/ui/timeline/axis.ts";
+import { boxesOf, cornersOf } from "../../src/report/ui/timeline/shapes.ts";
 
 const CART = "availability/shop/cart";
 

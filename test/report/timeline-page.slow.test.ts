@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { parse } from "csv-parse/sync";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { deployment, Workspace } from "../app/cli/harness.js";
-import { accessibilityProblems, cutTables, NO_BROWSER, scrollsSideways, useBrowser } from "./browser.js";
+import { deployment, Workspace } from "../app/cli/harness.ts";
+import { accessibilityProblems, cutTables, NO_BROWSER, scrollsSideways, useBrowser } from "./browser.ts";
 
 const SCENARIO = `apiVersion: seatrial.dev/v1alpha1
 kind: Scenario

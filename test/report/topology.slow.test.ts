@@ -2,9 +2,9 @@
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { Workspace } from "../app/cli/harness.js";
-import { accessibilityProblems, NO_BROWSER, scrollsSideways, useBrowser } from "./browser.js";
-import { scenarioText, workload } from "./playback/runs.js";
+import { Workspace } from "../app/cli/harness.ts";
+import { accessibilityProblems, NO_BROWSER, scrollsSideways, useBrowser } from "./browser.ts";
+import { scenarioText, workload } from "./playback/runs.ts";
 
 const workspace = new Workspace();
 const REPORT = join(workspace.folder, "out/report.html");

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { searchedText } from "../../src/report/layouts.js";
-import { partly } from "../hand-made.js";
+import { searchedText } from "../../src/report/layouts.ts";
+import { partly } from "../hand-made.ts";
 
 describe("the table of layouts", () => {
   it("names those that were not tried at the peak, even if no placement was sampled", () => {

@@ -1,13 +1,13 @@
 /** The parts of the output that a Study and an EtcdStudy share, on hand-made data. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { METRICS } from "../../src/base/metrics/metric-table.js";
-import { chooseByCriteria } from "../../src/experiments/statistics/choice.js";
-import { finiteValues, rankAll } from "../../src/experiments/statistics/ranking.js";
-import { type SummaryRow, summarise, summaryRow } from "../../src/experiments/statistics/summary.js";
-import { estimateOf } from "../../src/report/data/estimate.js";
-import { heatScale } from "../../src/report/data/heat-scale.js";
-import { estimateText, neverNotes } from "../../src/report/terminal/estimates.js";
+import { present } from "../../src/base/assert.ts";
+import { METRICS } from "../../src/base/metrics/metric-table.ts";
+import { chooseByCriteria } from "../../src/experiments/statistics/choice.ts";
+import { finiteValues, rankAll } from "../../src/experiments/statistics/ranking.ts";
+import { type SummaryRow, summarise, summaryRow } from "../../src/experiments/statistics/summary.ts";
+import { estimateOf } from "../../src/report/data/estimate.ts";
+import { heatScale } from "../../src/report/data/heat-scale.ts";
+import { estimateText, neverNotes } from "../../src/report/terminal/estimates.ts";
 
 function rowOf(metric: string, values: readonly number[], censored = false): SummaryRow {
   const runs = new Map(values.map((value, replication) => [replication, { value, censored }]));

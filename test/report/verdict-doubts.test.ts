@@ -1,22 +1,22 @@
 /** Tests the reasons for which the best mean does not get a plain recommendation. */
 
 import { describe, expect, it } from "vitest";
-import { policyAdviceOf } from "../../src/assessment/choice/policies/policy-advice.js";
-import type { PolicyChoice } from "../../src/assessment/choice/policies/policy-choice.js";
-import { judgeChoice } from "../../src/assessment/choice/variants/variant-reliability.js";
-import { judgeVerdicts } from "../../src/assessment/judgement/judge-scenario.js";
-import { measurement } from "../../src/base/metrics/metric-table.js";
-import type { Ranking } from "../../src/base/metrics/ranking.js";
-import type { MetricValue } from "../../src/base/metrics/replication.js";
-import { configurationName } from "../../src/experiments/input/policy-choice.js";
-import { policyRankings } from "../../src/experiments/results/rankings.js";
-import { type Tuning, tuningFiles } from "../../src/experiments/results/tuning.js";
-import { pendingRisk, workingAsMuch } from "../../src/experiments/statistics/placed-work.js";
-import { summarise } from "../../src/experiments/statistics/summary.js";
-import { Problems } from "../../src/kube/read/problems.js";
-import { adviceText, meanText } from "../../src/report/summary/choice-text.js";
-import { studyAnswer } from "../../src/report/summary/variants.js";
-import { listAxis } from "../../src/scenario/variants.js";
+import { policyAdviceOf } from "../../src/assessment/choice/policies/policy-advice.ts";
+import type { PolicyChoice } from "../../src/assessment/choice/policies/policy-choice.ts";
+import { judgeChoice } from "../../src/assessment/choice/variants/variant-reliability.ts";
+import { judgeVerdicts } from "../../src/assessment/judgement/judge-scenario.ts";
+import { measurement } from "../../src/base/metrics/metric-table.ts";
+import type { Ranking } from "../../src/base/metrics/ranking.ts";
+import type { MetricValue } from "../../src/base/metrics/replication.ts";
+import { configurationName } from "../../src/experiments/input/policy-choice.ts";
+import { policyRankings } from "../../src/experiments/results/rankings.ts";
+import { type Tuning, tuningFiles } from "../../src/experiments/results/tuning.ts";
+import { pendingRisk, workingAsMuch } from "../../src/experiments/statistics/placed-work.ts";
+import { summarise } from "../../src/experiments/statistics/summary.ts";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { adviceText, meanText } from "../../src/report/summary/choice-text.ts";
+import { studyAnswer } from "../../src/report/summary/variants.ts";
+import { listAxis } from "../../src/scenario/variants.ts";
 
 function rowsOf(policies: Record<string, (replication: number) => MetricValue[]>) {
   const runs = [0, 1, 2, 3, 4].flatMap((replication) =>

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { completedValues } from "../../src/repository/completed-values.js";
-import type { ChartSource, Rendered } from "../../src/repository/types.js";
-import { partly } from "../hand-made.js";
+import { completedValues } from "../../src/repository/completed-values.ts";
+import type { ChartSource, Rendered } from "../../src/repository/types.ts";
+import { partly } from "../hand-made.ts";
 
 const TEXT = expect.any(String);
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { isBaseOf, valuesLayers } from "../../src/repository/discovery/values-layers.js";
+import { isBaseOf, valuesLayers } from "../../src/repository/discovery/values-layers.ts";
 
 it.each([
   ["a stage each", ["chart/values-prod.yaml", "chart/values-dev.yaml"], [[0], [1]]],

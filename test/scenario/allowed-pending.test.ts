@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, it } from "vitest";
-import { Workspace } from "../app/cli/harness.js";
-import { placementPlansIn } from "../capacity/placement-plans.js";
-import { nodePool, workloadOf } from "../small-scenario.js";
+import { Workspace } from "../app/cli/harness.ts";
+import { placementPlansIn } from "../capacity/placement-plans.ts";
+import { nodePool, workloadOf } from "../small-scenario.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

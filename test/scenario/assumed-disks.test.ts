@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { wholeValue } from "../../src/base/units/quantity.js";
-import { assumedDisks } from "../../src/scenario/compile/assumed-disks.js";
-import { scenarioText } from "../cluster/applications/harness.js";
-import { compiledOf } from "../cluster/scenarios.js";
-import { app } from "../outages/company.js";
+import { wholeValue } from "../../src/base/units/quantity.ts";
+import { assumedDisks } from "../../src/scenario/compile/assumed-disks.ts";
+import { scenarioText } from "../cluster/applications/harness.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
+import { app } from "../outages/company.ts";
 
 const SMALL = { cpu: "4", memory: "8Gi" };
 const DISK = { "ephemeral-storage": "1Gi" };

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { Problems } from "../../src/kube/read/problems.js";
-import { listAxis } from "../../src/scenario/variants.js";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { listAxis } from "../../src/scenario/variants.ts";
 
 const place = { document: { file: "study.yaml", positionOf: () => ({ line: 1, column: 1 }) }, at: [] };
 const labelsOf = (path: string[], values: readonly unknown[]): string[] =>

@@ -1,8 +1,8 @@
 /** Tests which egress policies leave a doubt about DNS lookups, if the manifests lack the cluster DNS. */
 import { expect, it } from "vitest";
-import { specOf, textOf } from "../assessment/challenge/support.js";
-import { compiledOf } from "../cluster/scenarios.js";
-import { serviceOf, workloadOf } from "../small-scenario.js";
+import { specOf, textOf } from "../assessment/challenge/support.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
+import { serviceOf, workloadOf } from "../small-scenario.ts";
 
 const WEB = "deployment/default/web";
 const SYSTEM = [{ namespaceSelector: { matchLabels: { name: "kube-system" } } }];

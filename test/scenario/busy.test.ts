@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { compile, loadScenario, withExplicitLoad } from "../../src/scenario/compile/compile.js";
-import { withDerivedScenario } from "../../src/scenario/scenario.js";
-import { busyScenario, USERS, workloadOf } from "../cluster/load/busy-scenarios.js";
-import { compiledOf } from "../cluster/scenarios.js";
-import { type ExpectedProblem, expectProblems } from "./problems.js";
+import { present } from "../../src/base/assert.ts";
+import { compile, loadScenario, withExplicitLoad } from "../../src/scenario/compile/compile.ts";
+import { withDerivedScenario } from "../../src/scenario/scenario.ts";
+import { busyScenario, USERS, workloadOf } from "../cluster/load/busy-scenarios.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
+import { type ExpectedProblem, expectProblems } from "./problems.ts";
 
 const WEB = "deployment/default/web";
 const sourceOf = (text: string) => ({ readFile: () => text, list: () => undefined });

@@ -1,6 +1,6 @@
 /** Tests how `spec.clusters` is compiled, and that each error points to its line. */
 import { describe, expect, it } from "vitest";
-import { clustersOf } from "../../src/cluster/model/clusters.js";
+import { clustersOf } from "../../src/cluster/model/clusters.ts";
 import {
   CITY,
   MAIN,
@@ -9,9 +9,9 @@ import {
   serviceOf,
   twoClusters,
   WORKLOAD,
-} from "../cluster/cluster-set/support.js";
-import { compiledOf } from "../cluster/scenarios.js";
-import { workloadOf } from "../small-scenario.js";
+} from "../cluster/cluster-set/support.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
+import { workloadOf } from "../small-scenario.ts";
 
 const modelOf = (spec: object) => compiledOf(JSON.stringify(twoClusters(spec))).model;
 const standby = (fields: object) => ({ clusters: [MAIN, { ...STANDBY, ...fields }] });

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
-import { formatQuantity } from "../../src/base/units/quantity.js";
-import { MILLISECOND, MINUTE, SECOND } from "../../src/base/units/time.js";
-import type { Model, ScenarioModel } from "../../src/cluster/model/model.js";
-import { formatProblem } from "../../src/kube/read/problems.js";
-import { defaultProfile, withPolicy, withUserPolicy } from "../../src/policies/profiles.js";
-import { type CompileOverrides, loadScenario } from "../../src/scenario/compile/compile.js";
-import { LABEL_RACK, LABEL_REGION, LABEL_ZONE } from "../../src/topology/topology.js";
-import { expectProblems } from "./problems.js";
-import { edited, memory, messages, WEB_MANIFEST } from "./support.js";
+import { formatQuantity } from "../../src/base/units/quantity.ts";
+import { MILLISECOND, MINUTE, SECOND } from "../../src/base/units/time.ts";
+import type { Model, ScenarioModel } from "../../src/cluster/model/model.ts";
+import { formatProblem } from "../../src/kube/read/problems.ts";
+import { defaultProfile, withPolicy, withUserPolicy } from "../../src/policies/profiles.ts";
+import { type CompileOverrides, loadScenario } from "../../src/scenario/compile/compile.ts";
+import { LABEL_RACK, LABEL_REGION, LABEL_ZONE } from "../../src/topology/topology.ts";
+import { expectProblems } from "./problems.ts";
+import { edited, memory, messages, WEB_MANIFEST } from "./support.ts";
 
 function study(
   from: string,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { compiledOf } from "../cluster/scenarios.js";
-import { expectRefusal } from "./problems.js";
+import { compiledOf } from "../cluster/scenarios.ts";
+import { expectRefusal } from "./problems.ts";
 
 const POLICY = `apiVersion: descheduler/v1alpha2
 kind: DeschedulerPolicy

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { fileSource } from "../../src/kube/read/files.js";
-import { formatProblem } from "../../src/kube/read/problems.js";
-import { loadScenario } from "../../src/scenario/compile/compile.js";
-import { memory, WEB_MANIFEST } from "./support.js";
+import { fileSource } from "../../src/kube/read/files.ts";
+import { formatProblem } from "../../src/kube/read/problems.ts";
+import { loadScenario } from "../../src/scenario/compile/compile.ts";
+import { memory, WEB_MANIFEST } from "./support.ts";
 
 describe("the original design sketch of the format", () => {
   const sketch = fileSource().readFile("../shared/design/scenario-sketch.yaml");

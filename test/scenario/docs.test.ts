@@ -3,9 +3,9 @@
  */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { formatProblem } from "../../src/kube/read/problems.js";
-import { loadScenario } from "../../src/scenario/compile/compile.js";
-import { memory, WEB_MANIFEST } from "./support.js";
+import { formatProblem } from "../../src/kube/read/problems.ts";
+import { loadScenario } from "../../src/scenario/compile/compile.ts";
+import { memory, WEB_MANIFEST } from "./support.ts";
 
 const text = readFileSync("docs/reference/scenario.md", "utf8");
 const example = /```yaml\n(# Question[\s\S]*?)```/.exec(text)?.[1] ?? "";

@@ -2,10 +2,10 @@
 
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { formatProblem } from "../../src/kube/read/problems.js";
-import { loadEtcdStudy } from "../../src/scenario/etcd-study/etcd-study.js";
-import { EVENT_KINDS } from "../../src/scenario/etcd-study/schema.js";
-import { memory } from "./support.js";
+import { formatProblem } from "../../src/kube/read/problems.ts";
+import { loadEtcdStudy } from "../../src/scenario/etcd-study/etcd-study.ts";
+import { EVENT_KINDS } from "../../src/scenario/etcd-study/schema.ts";
+import { memory } from "./support.ts";
 
 const text = readFileSync("docs/reference/etcd-study.md", "utf8");
 

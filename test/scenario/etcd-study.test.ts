@@ -1,16 +1,16 @@
 /** Tests how EtcdStudy files are validated, expanded into variants and compiled. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { MEASURED_COSTS } from "../../src/etcd/defaults.js";
-import { ETCD_MODEL_DEFAULTS } from "../../src/etcd/model.js";
-import type { EtcdVariant } from "../../src/etcd/standalone/model.js";
-import { fileSource } from "../../src/kube/read/files.js";
-import { formatProblem } from "../../src/kube/read/problems.js";
-import { loadEtcdStudy } from "../../src/scenario/etcd-study/etcd-study.js";
-import { parsePath } from "../../src/scenario/settings.js";
+import { MEASURED_COSTS } from "../../src/etcd/defaults.ts";
+import { ETCD_MODEL_DEFAULTS } from "../../src/etcd/model.ts";
+import type { EtcdVariant } from "../../src/etcd/standalone/model.ts";
+import { fileSource } from "../../src/kube/read/files.ts";
+import { formatProblem } from "../../src/kube/read/problems.ts";
+import { loadEtcdStudy } from "../../src/scenario/etcd-study/etcd-study.ts";
+import { parsePath } from "../../src/scenario/settings.ts";
 import { shippedStudies } from "../../tools/digests/cases.mjs";
-import { type ExpectedProblem, expectProblems } from "./problems.js";
-import { memory } from "./support.js";
+import { type ExpectedProblem, expectProblems } from "./problems.ts";
+import { memory } from "./support.ts";
 
 const SMALL = `apiVersion: seatrial.dev/v1alpha1
 kind: EtcdStudy

@@ -1,14 +1,14 @@
 /** Tests what the manifests say about the path from clients to a Service: routes, policies and cloud load balancers. */
 import { describe, expect, it } from "vitest";
-import { unconditional } from "../../src/base/assumption.js";
-import { readManifests } from "../../src/kube/read/manifests.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { readYaml } from "../../src/kube/read/yaml-reader.js";
-import { loadScenario } from "../../src/scenario/compile/compile.js";
-import { clusterFacts } from "../../src/scenario/init/facts.js";
-import { entryPointsPart } from "../../src/scenario/init/parts/entry-points.js";
-import { app } from "../cluster/requests/runs.js";
-import { memory } from "./support.js";
+import { unconditional } from "../../src/base/assumption.ts";
+import { readManifests } from "../../src/kube/read/manifests.ts";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
+import { readYaml } from "../../src/kube/read/yaml-reader.ts";
+import { loadScenario } from "../../src/scenario/compile/compile.ts";
+import { clusterFacts } from "../../src/scenario/init/facts.ts";
+import { entryPointsPart } from "../../src/scenario/init/parts/entry-points.ts";
+import { app } from "../cluster/requests/runs.ts";
+import { memory } from "./support.ts";
 
 const INGRESS = "{ name: proxy, kind: ingress, workload: deployment/default/proxy }";
 const APPS = [...app("web"), ...app("next"), ...app("proxy")];

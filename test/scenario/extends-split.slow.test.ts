@@ -3,12 +3,12 @@
 import { readFileSync } from "node:fs";
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { isMapping, mappingAt } from "../../src/base/units/plain-data.js";
-import { readFullYaml, writeYaml } from "../../src/kube/read/yaml.js";
-import { loadScenario } from "../../src/scenario/compile/compile.js";
-import { gateOrNightly } from "../base/sample-size.js";
-import { memory, messages, SMALL_SCENARIO, WEB_MANIFEST } from "./support.js";
+import { present } from "../../src/base/assert.ts";
+import { isMapping, mappingAt } from "../../src/base/units/plain-data.ts";
+import { readFullYaml, writeYaml } from "../../src/kube/read/yaml.ts";
+import { loadScenario } from "../../src/scenario/compile/compile.ts";
+import { gateOrNightly } from "../base/sample-size.ts";
+import { memory, messages, SMALL_SCENARIO, WEB_MANIFEST } from "./support.ts";
 
 const DISASTER = readFileSync("docs/examples/disaster.yaml", "utf8");
 

@@ -1,14 +1,14 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { openScenario } from "../../src/experiments/input/open-scenario.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { locationText } from "../../src/report/causes.js";
-import { placeText } from "../../src/report/data/verdict.js";
-import { loadScenario } from "../../src/scenario/compile/compile.js";
-import { parseScenario } from "../../src/scenario/scenario.js";
-import { parseStudy, variantScenario } from "../../src/scenario/study.js";
-import { type ExpectedProblem, expectProblems } from "./problems.js";
-import { memory, messages, SMALL_SCENARIO, WEB_MANIFEST } from "./support.js";
+import { openScenario } from "../../src/experiments/input/open-scenario.ts";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
+import { locationText } from "../../src/report/causes.ts";
+import { placeText } from "../../src/report/data/verdict.ts";
+import { loadScenario } from "../../src/scenario/compile/compile.ts";
+import { parseScenario } from "../../src/scenario/scenario.ts";
+import { parseStudy, variantScenario } from "../../src/scenario/study.ts";
+import { type ExpectedProblem, expectProblems } from "./problems.ts";
+import { memory, messages, SMALL_SCENARIO, WEB_MANIFEST } from "./support.ts";
 
 const DISASTER = readFileSync("docs/examples/disaster.yaml", "utf8");
 const HEADER = "apiVersion: seatrial.dev/v1alpha1\nkind: Scenario\nmetadata: { name: other }\n";

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { pricePerHour } from "../../src/cluster/model/prices.js";
-import { scenarioOfCompany } from "../capacity/designs/support.js";
-import { scenarioText } from "../report/playback/runs.js";
-import { load } from "./init/fixtures.js";
+import { pricePerHour } from "../../src/cluster/model/prices.ts";
+import { scenarioOfCompany } from "../capacity/designs/support.ts";
+import { scenarioText } from "../report/playback/runs.ts";
+import { load } from "./init/fixtures.ts";
 
 const loaded = (text: string) => load([{ path: "scenario.yaml", text }]);
 const withEntry = (entry: string, lost = "") =>

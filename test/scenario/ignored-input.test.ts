@@ -1,8 +1,8 @@
 /** Tests that input which has no effect, or cannot work, gets a message. */
 import { describe, expect, it } from "vitest";
-import { unusedFields } from "../../src/scenario/unused-fields.js";
-import { type ExpectedProblem, expectProblems } from "./problems.js";
-import { edited, messages, WEB_MANIFEST } from "./support.js";
+import { unusedFields } from "../../src/scenario/unused-fields.ts";
+import { type ExpectedProblem, expectProblems } from "./problems.ts";
+import { edited, messages, WEB_MANIFEST } from "./support.ts";
 
 const POD = "{ restartPolicy: Never, containers: [{ name: main, image: task:1 }] }";
 const job = (metadata: string, spec = "") =>

@@ -1,16 +1,16 @@
 /** Which warnings become doubts of the model, and about what. Nothing is simulated. */
 
 import { describe, expect, it } from "vitest";
-import { podSpecOf } from "../../src/kube/rules/workload-kinds.js";
+import { podSpecOf } from "../../src/kube/rules/workload-kinds.ts";
 import {
   CLUSTERS,
   type Setup,
   specOf,
   WEB,
   web,
-} from "../assessment/simplifications/simplification-cases.js";
-import { app, company } from "../outages/company.js";
-import { configMap, object } from "./evidence/objects.js";
+} from "../assessment/simplifications/simplification-cases.ts";
+import { app, company } from "../outages/company.ts";
+import { configMap, object } from "./evidence/objects.ts";
 
 const doubtsOf = (setup: Setup) => company(1, [], specOf(setup)).model.inputDoubts ?? [];
 

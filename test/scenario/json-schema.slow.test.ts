@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { describe, expect, it } from "vitest";
-import { Problems } from "../../src/kube/read/problems.js";
-import { readYaml } from "../../src/kube/read/yaml-reader.js";
-import { scenarioJsonSchema } from "../../src/scenario/json-schema.js";
-import { parseScenario } from "../../src/scenario/scenario.js";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { readYaml } from "../../src/kube/read/yaml-reader.ts";
+import { scenarioJsonSchema } from "../../src/scenario/json-schema.ts";
+import { parseScenario } from "../../src/scenario/scenario.ts";
 import { shippedScenarios } from "../../tools/digests/cases.mjs";
-import { CENTERS, RELEASED, STANDARD, ZONES } from "./spelled-scenarios.js";
-import { memory, SMALL_SCENARIO } from "./support.js";
+import { CENTERS, RELEASED, STANDARD, ZONES } from "./spelled-scenarios.ts";
+import { memory, SMALL_SCENARIO } from "./support.ts";
 
 // strictTypes is off because the schema has union types, such as a `seed` that is a string or a number.
 const ajv = new Ajv2020({ allErrors: true, strictTypes: false, code: { optimize: false } });

@@ -1,8 +1,8 @@
 /** Tests how load, autoscaling, feature gate and init container settings are compiled and validated. */
 import { describe, expect, it } from "vitest";
-import { loadScenario } from "../../src/scenario/compile/compile.js";
-import { type ExpectedProblem, expectProblems } from "./problems.js";
-import { memory, WEB_MANIFEST } from "./support.js";
+import { loadScenario } from "../../src/scenario/compile/compile.ts";
+import { type ExpectedProblem, expectProblems } from "./problems.ts";
+import { memory, WEB_MANIFEST } from "./support.ts";
 
 const text = (workload: string, rest = "", pool = "count: 4") => `
 apiVersion: seatrial.dev/v1alpha1

@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import { measurement } from "../../src/base/metrics/metric-table.js";
-import { narrowedTo, objectiveContext } from "../../src/experiments/runner/objective-context.js";
-import { evaluateObjectives } from "../../src/experiments/runner/objectives.js";
-import { summarise } from "../../src/experiments/statistics/summary.js";
-import { formatProblem } from "../../src/kube/read/problems.js";
-import { compile, loadScenario } from "../../src/scenario/compile/compile.js";
-import { objectivesWithoutReplacedNames } from "../../src/scenario/failure-classes.js";
-import { withDerivedScenario } from "../../src/scenario/scenario.js";
-import { type ExpectedProblem, expectProblems } from "./problems.js";
-import { memory, WEB_MANIFEST } from "./support.js";
+import { measurement } from "../../src/base/metrics/metric-table.ts";
+import { narrowedTo, objectiveContext } from "../../src/experiments/runner/objective-context.ts";
+import { evaluateObjectives } from "../../src/experiments/runner/objectives.ts";
+import { summarise } from "../../src/experiments/statistics/summary.ts";
+import { formatProblem } from "../../src/kube/read/problems.ts";
+import { compile, loadScenario } from "../../src/scenario/compile/compile.ts";
+import { objectivesWithoutReplacedNames } from "../../src/scenario/failure-classes.ts";
+import { withDerivedScenario } from "../../src/scenario/scenario.ts";
+import { type ExpectedProblem, expectProblems } from "./problems.ts";
+import { memory, WEB_MANIFEST } from "./support.ts";
 
 const STORE = "deployment/default/web";
 const POOLS = 'nodePools: [{ name: app, count: 2, allocatable: { cpu: "4", memory: 8Gi } }]';

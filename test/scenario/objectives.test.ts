@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
-import type { MetricUnit } from "../../src/base/metrics/metric-definition.js";
-import { METRICS } from "../../src/base/metrics/metric-table.js";
-import { simulate } from "../../src/cluster/simulate.js";
-import { evaluateObjectives, isUntested } from "../../src/experiments/runner/objectives.js";
-import { summarise } from "../../src/experiments/statistics/summary.js";
-import { formatProblem } from "../../src/kube/read/problems.js";
-import { checkObjectiveFields, compileObjectives, subjectPrefixes } from "../../src/scenario/objectives.js";
-import { type ExpectedProblem, expectProblems } from "./problems.js";
-import { edited } from "./support.js";
+import type { MetricUnit } from "../../src/base/metrics/metric-definition.ts";
+import { METRICS } from "../../src/base/metrics/metric-table.ts";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { evaluateObjectives, isUntested } from "../../src/experiments/runner/objectives.ts";
+import { summarise } from "../../src/experiments/statistics/summary.ts";
+import { formatProblem } from "../../src/kube/read/problems.ts";
+import { checkObjectiveFields, compileObjectives, subjectPrefixes } from "../../src/scenario/objectives.ts";
+import { type ExpectedProblem, expectProblems } from "./problems.ts";
+import { edited } from "./support.ts";
 
 const DATA = `  data:
     - { of: deployment/web, copies: { from: production, to: local-dr, mode: async, lag: 2s }, writes: 100/s }

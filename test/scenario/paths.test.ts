@@ -1,8 +1,8 @@
 import { posix, win32 } from "node:path";
 import { describe, expect, it } from "vitest";
-import { candidatePaths } from "../../src/kube/read/files.js";
-import { mapPaths, pathBeside, pathInFolder } from "../../src/scenario/paths.js";
-import { scenarioSchema } from "../../src/scenario/schema/scenario.js";
+import { candidatePaths } from "../../src/kube/read/files.ts";
+import { mapPaths, pathBeside, pathInFolder } from "../../src/scenario/paths.ts";
+import { scenarioSchema } from "../../src/scenario/schema/scenario.ts";
 
 describe("paths in a scenario", () => {
   it.each([

@@ -1,8 +1,8 @@
 /** Checks errors and warnings by their typed fields, and records their sentences in `test/answers/wording`. */
 
 import { expect } from "vitest";
-import type { Problem } from "../../src/base/problem.js";
-import { formatProblem, type Problems } from "../../src/kube/read/problems.js";
+import type { Problem } from "../../src/base/problem.ts";
+import { formatProblem, type Problems } from "../../src/kube/read/problems.ts";
 
 /** The position, the path and the value are checked if they are given. The severity and the suggestion always are. */
 export interface ExpectedProblem {

@@ -1,10 +1,10 @@
 /** Tests how entry points, container networks and calls between Services are compiled and validated. */
 import { describe, expect, it } from "vitest";
-import { simulate } from "../../src/cluster/simulate.js";
-import { formatProblem } from "../../src/kube/read/problems.js";
-import { loadScenario } from "../../src/scenario/compile/compile.js";
-import { expectProblems } from "./problems.js";
-import { memory, SMALL_SCENARIO, WEB_MANIFEST } from "./support.js";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { formatProblem } from "../../src/kube/read/problems.ts";
+import { loadScenario } from "../../src/scenario/compile/compile.ts";
+import { expectProblems } from "./problems.ts";
+import { memory, SMALL_SCENARIO, WEB_MANIFEST } from "./support.ts";
 
 const BACK = WEB_MANIFEST.replaceAll("web", "back");
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { unconditional } from "../../src/base/assumption.js";
-import { SECOND } from "../../src/base/units/time.js";
-import { type ExpectedProblem, expectProblems } from "./problems.js";
-import { edited } from "./support.js";
+import { unconditional } from "../../src/base/assumption.ts";
+import { SECOND } from "../../src/base/units/time.ts";
+import { type ExpectedProblem, expectProblems } from "./problems.ts";
+import { edited } from "./support.ts";
 
 const withRouting = (routing: string) =>
   edited(

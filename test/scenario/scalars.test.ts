@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../src/base/units/time.js";
-import { mean, quantile } from "../../src/engine/variates.js";
+import { SECOND } from "../../src/base/units/time.ts";
+import { mean, quantile } from "../../src/engine/variates.ts";
 import {
   bandwidth,
   bytesPerSecondOf,
@@ -15,7 +15,7 @@ import {
   rate,
   ratePerSecond,
   variateUs,
-} from "../../src/scenario/scalars.js";
+} from "../../src/scenario/scalars.ts";
 
 describe("distributions", () => {
   const SPECS: readonly (readonly [string, DistributionSpec, median: number, mean: number])[] = [

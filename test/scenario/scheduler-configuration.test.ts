@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../src/base/units/time.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { readYaml } from "../../src/kube/read/yaml-reader.js";
-import { defaultProfile } from "../../src/policies/profiles.js";
-import { POLICY_REGISTRY } from "../../src/policies/registry.js";
-import { readSchedulerConfiguration } from "../../src/scenario/scheduler-configuration.js";
-import { type ExpectedProblem, expectProblems } from "./problems.js";
+import { SECOND } from "../../src/base/units/time.ts";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
+import { readYaml } from "../../src/kube/read/yaml-reader.ts";
+import { defaultProfile } from "../../src/policies/profiles.ts";
+import { POLICY_REGISTRY } from "../../src/policies/registry.ts";
+import { readSchedulerConfiguration } from "../../src/scenario/scheduler-configuration.ts";
+import { type ExpectedProblem, expectProblems } from "./problems.ts";
 
 const HEAD = "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n";
 const PLUGIN_NAMES = new Set(POLICY_REGISTRY.map(({ name }) => name));

@@ -1,13 +1,13 @@
 import { expect, it } from "vitest";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { readYaml } from "../../src/kube/read/yaml-reader.js";
-import { POLICY_REGISTRY } from "../../src/policies/registry.js";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
+import { readYaml } from "../../src/kube/read/yaml-reader.ts";
+import { POLICY_REGISTRY } from "../../src/policies/registry.ts";
 import {
   type ReadConfigurationOptions,
   readSchedulerConfiguration,
-} from "../../src/scenario/scheduler-configuration.js";
-import { expectProblems } from "./problems.js";
-import { VERDICTS } from "./scheduler-verdicts.js";
+} from "../../src/scenario/scheduler-configuration.ts";
+import { expectProblems } from "./problems.ts";
+import { VERDICTS } from "./scheduler-verdicts.ts";
 
 function problemsOf(text: string, options?: ReadConfigurationOptions): Problems {
   const problems = new Problems();

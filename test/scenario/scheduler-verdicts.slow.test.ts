@@ -1,9 +1,9 @@
 /** Checks the recorded verdicts against a real kube-scheduler. Each takes 0.3 s, so only the nightly run asks for all. */
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { Workspace } from "../app/cli/harness.js";
-import { askScheduler, hasScheduler } from "../real-scheduler.js";
-import { VERDICTS } from "./scheduler-verdicts.js";
+import { Workspace } from "../app/cli/harness.ts";
+import { askScheduler, hasScheduler } from "../real-scheduler.ts";
+import { VERDICTS } from "./scheduler-verdicts.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

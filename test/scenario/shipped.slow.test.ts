@@ -1,12 +1,12 @@
 import { existsSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../src/engine/random.js";
-import { fileSource } from "../../src/kube/read/files.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { compile, loadScenario } from "../../src/scenario/compile/compile.js";
-import { parseStudy, variantScenario } from "../../src/scenario/study.js";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { fileSource } from "../../src/kube/read/files.ts";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
+import { compile, loadScenario } from "../../src/scenario/compile/compile.ts";
+import { parseStudy, variantScenario } from "../../src/scenario/study.ts";
 import { shippedScenarios } from "../../tools/digests/cases.mjs";
-import { generateOpenbSample } from "../../tools/generators/openb-sample.js";
+import { generateOpenbSample } from "../../tools/generators/openb-sample.ts";
 
 const NAMES = shippedScenarios("./");
 const EXPECTED_WARNINGS: Readonly<Record<string, readonly string[]>> = {

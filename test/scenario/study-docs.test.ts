@@ -1,9 +1,9 @@
 /** Checks that the YAML example in docs/reference/study.md is valid. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { parseStudy, variantScenario } from "../../src/scenario/study.js";
-import { memory } from "./support.js";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
+import { parseStudy, variantScenario } from "../../src/scenario/study.ts";
+import { memory } from "./support.ts";
 
 const text = readFileSync("docs/reference/study.md", "utf8");
 

@@ -1,12 +1,12 @@
 /** A small in-memory scenario, and helpers that compile edited copies of it. */
 
-import type { FileSource } from "../../src/kube/read/files.js";
-import { formatProblem } from "../../src/kube/read/problems.js";
+import type { FileSource } from "../../src/kube/read/files.ts";
+import { formatProblem } from "../../src/kube/read/problems.ts";
 import {
   type CompiledScenario,
   type CompileOverrides,
   loadScenario,
-} from "../../src/scenario/compile/compile.js";
+} from "../../src/scenario/compile/compile.ts";
 
 export const SMALL_SCENARIO = `apiVersion: seatrial.dev/v1alpha1
 kind: Scenario

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { DAY, HOUR, MINUTE, SECOND } from "../../src/base/units/time.js";
-import { type CompileOverrides, loadScenario } from "../../src/scenario/compile/compile.js";
-import { expectProblems } from "./problems.js";
-import { memory } from "./support.js";
+import { DAY, HOUR, MINUTE, SECOND } from "../../src/base/units/time.ts";
+import { type CompileOverrides, loadScenario } from "../../src/scenario/compile/compile.ts";
+import { expectProblems } from "./problems.ts";
+import { memory } from "./support.ts";
 
 const HEADER =
   "name,cpu_milli,memory_mib,num_gpu,gpu_milli,gpu_spec,qos,pod_phase,creation_time,deletion_time,scheduled_time";

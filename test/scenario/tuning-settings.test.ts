@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { WARNINGS } from "../../src/base/warnings.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { compile } from "../../src/scenario/compile/compile.js";
-import { missingFilters } from "../../src/scenario/plugin-points.js";
-import { exportedPolicy } from "../../src/scenario/scheduler-export.js";
-import { parseStudy, relocateToStudy, variantScenario } from "../../src/scenario/study.js";
-import { expectProblems } from "./problems.js";
-import { memory } from "./support.js";
+import { WARNINGS } from "../../src/base/warnings.ts";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
+import { compile } from "../../src/scenario/compile/compile.ts";
+import { missingFilters } from "../../src/scenario/plugin-points.ts";
+import { exportedPolicy } from "../../src/scenario/scheduler-export.ts";
+import { parseStudy, relocateToStudy, variantScenario } from "../../src/scenario/study.ts";
+import { expectProblems } from "./problems.ts";
+import { memory } from "./support.ts";
 
 const CLUSTER = "spec.controlPlane.scheduler.configuration";
 const FIT = "profiles[0].pluginConfig[NodeResourcesFit].args";

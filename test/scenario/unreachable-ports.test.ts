@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
-import { loadScenario } from "../../src/scenario/compile/compile.js";
-import { application } from "../check/fixes/applications.js";
+import { NO_FILES, withTexts } from "../../src/kube/read/texts.ts";
+import { loadScenario } from "../../src/scenario/compile/compile.ts";
+import { application } from "../check/fixes/applications.ts";
 
 /** The containers of `web` and `db` declare port 8080. `targetPort` is that of the Service `db`, and is not simulated. */
 function warnings(targetPort: string, workload: string): string[] {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { loadScenario } from "../../src/scenario/compile/compile.js";
-import { type ExpectedProblem, expectProblems } from "./problems.js";
-import { edited, memory, messages, SMALL_SCENARIO, WEB_MANIFEST } from "./support.js";
+import { loadScenario } from "../../src/scenario/compile/compile.ts";
+import { type ExpectedProblem, expectProblems } from "./problems.ts";
+import { edited, memory, messages, SMALL_SCENARIO, WEB_MANIFEST } from "./support.ts";
 
 const OTHER_MANIFEST = WEB_MANIFEST.replaceAll("name: web\n", "name: api\n");
 

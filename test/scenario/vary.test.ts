@@ -3,12 +3,12 @@
  * as its own older spellings.
  */
 import { describe, expect, it } from "vitest";
-import { runEtcdVariant } from "../../src/etcd/standalone/run.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { loadEtcdStudy } from "../../src/scenario/etcd-study/etcd-study.js";
-import { parseStudy } from "../../src/scenario/study.js";
-import { type ExpectedProblem, expectProblems } from "./problems.js";
-import { memory } from "./support.js";
+import { runEtcdVariant } from "../../src/etcd/standalone/run.ts";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
+import { loadEtcdStudy } from "../../src/scenario/etcd-study/etcd-study.ts";
+import { parseStudy } from "../../src/scenario/study.ts";
+import { type ExpectedProblem, expectProblems } from "./problems.ts";
+import { memory } from "./support.ts";
 
 const ETCD = `apiVersion: seatrial.dev/v1alpha1
 kind: EtcdStudy

@@ -1,10 +1,10 @@
 /** The overrides with which a design places a store: `centres` and `replicas`. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { simulate } from "../../src/cluster/simulate.js";
-import { loadScenario } from "../../src/scenario/compile/compile.js";
-import { nodePool, workloadOf } from "../small-scenario.js";
-import { memory, messages } from "./support.js";
+import { present } from "../../src/base/assert.ts";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { loadScenario } from "../../src/scenario/compile/compile.ts";
+import { nodePool, workloadOf } from "../small-scenario.ts";
+import { memory, messages } from "./support.ts";
 
 const ZONE = "topology.kubernetes.io/zone";
 const DB = "statefulset/default/db";

@@ -4,8 +4,8 @@
  */
 
 import { describe, expect, it } from "vitest";
-import { parseReasons } from "../../src/base/metrics/reasons-from-messages.js";
-import { bindingConstraints } from "../../src/report/phrases/constraints.js";
+import { parseReasons } from "../../src/base/metrics/reasons-from-messages.ts";
+import { bindingConstraints } from "../../src/report/phrases/constraints.ts";
 
 const TAINTED = "1 node(s) had untolerated taint {dedicated: gpu}";
 

@@ -1,8 +1,8 @@
 /** The pods that a loss derives from a pod are kept. The reference is the loss of a copy, for which none are known. */
 import { expect, it } from "vitest";
-import type { Pod } from "../../src/kube/api/pods.js";
-import { Displacement } from "../../src/placement/displacement.js";
-import { partly } from "../hand-made.js";
+import type { Pod } from "../../src/kube/api/pods.ts";
+import { Displacement } from "../../src/placement/displacement.ts";
+import { partly } from "../hand-made.ts";
 
 function podsAfterLoss(pod: Pod, node: string): Pod[] {
   const pods: Pod[] = [];

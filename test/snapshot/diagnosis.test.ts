@@ -1,20 +1,20 @@
 /** Tests that a run, `explain`, `schedule` and `plan` give one diagnosis and one remedy for a Pending pod. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { MINUTE } from "../../src/base/units/time.js";
-import { simulate } from "../../src/cluster/simulate.js";
-import { objectsAt } from "../../src/cluster/store/objects-at.js";
-import type { KubernetesObject } from "../../src/kube/api/objects.js";
-import { Problems } from "../../src/kube/read/problems.js";
-import { PlanCluster } from "../../src/placement/pools/plan-cluster.js";
-import { scheduleAfterChanges } from "../../src/placement/schedule-after-changes.js";
-import { type SnapshotChanges, whatIf } from "../../src/placement/what-if.js";
-import { defaultProfile } from "../../src/policies/profiles.js";
-import { constraintsOf } from "../../src/report/phrases/constraints.js";
-import { Explainer } from "../../src/snapshot/explain.js";
-import { placementRows } from "../../src/snapshot/queries/placement-report.js";
-import { clusterOf, nodeJson, objectsOf, podJson } from "./support.js";
-import { twoZones } from "./two-zones.js";
+import { present } from "../../src/base/assert.ts";
+import { MINUTE } from "../../src/base/units/time.ts";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { objectsAt } from "../../src/cluster/store/objects-at.ts";
+import type { KubernetesObject } from "../../src/kube/api/objects.ts";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { PlanCluster } from "../../src/placement/pools/plan-cluster.ts";
+import { scheduleAfterChanges } from "../../src/placement/schedule-after-changes.ts";
+import { type SnapshotChanges, whatIf } from "../../src/placement/what-if.ts";
+import { defaultProfile } from "../../src/policies/profiles.ts";
+import { constraintsOf } from "../../src/report/phrases/constraints.ts";
+import { Explainer } from "../../src/snapshot/explain.ts";
+import { placementRows } from "../../src/snapshot/queries/placement-report.ts";
+import { clusterOf, nodeJson, objectsOf, podJson } from "./support.ts";
+import { twoZones } from "./two-zones.ts";
 
 const ZONE = "topology.kubernetes.io/zone";
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { Problems } from "../../src/kube/read/problems.js";
-import { schedulePending } from "../../src/placement/schedule.js";
-import { whatIf } from "../../src/placement/what-if.js";
-import { Explainer } from "../../src/snapshot/explain.js";
-import { flavor, gang, job, KUEUE, queue, RECLAIMING, template } from "../cluster/queues/support.js";
-import { clusterOf, type Json, nodeJson, objectsOf, podJson } from "./support.js";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { schedulePending } from "../../src/placement/schedule.ts";
+import { whatIf } from "../../src/placement/what-if.ts";
+import { Explainer } from "../../src/snapshot/explain.ts";
+import { flavor, gang, job, KUEUE, queue, RECLAIMING, template } from "../cluster/queues/support.ts";
+import { clusterOf, type Json, nodeJson, objectsOf, podJson } from "./support.ts";
 
 /** One node in rack x, two in y and three in z, each with 4 cores. */
 const NODES = ["x1", "y1", "y2", "z1", "z2", "z3"].map((name) =>

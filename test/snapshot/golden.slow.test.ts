@@ -1,22 +1,22 @@
 /** Compares the output of `explain` with recorded decisions of the real kube-scheduler. */
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import type { LabelSelector } from "../../src/kube/api/metadata.js";
-import type { KubernetesObject } from "../../src/kube/api/objects.js";
-import type { Pod } from "../../src/kube/api/pods.js";
-import { Problems } from "../../src/kube/read/problems.js";
-import { PlacementCluster } from "../../src/placement/cluster.js";
-import type { ProfileSpec } from "../../src/policies/framework/profile-spec.js";
-import { registryWith } from "../../src/policies/registry.js";
-import { readSchedulerConfiguration } from "../../src/scenario/scheduler-configuration.js";
-import { Explainer, type Explanation } from "../../src/snapshot/explain.js";
+import type { LabelSelector } from "../../src/kube/api/metadata.ts";
+import type { KubernetesObject } from "../../src/kube/api/objects.ts";
+import type { Pod } from "../../src/kube/api/pods.ts";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { PlacementCluster } from "../../src/placement/cluster.ts";
+import type { ProfileSpec } from "../../src/policies/framework/profile-spec.ts";
+import { registryWith } from "../../src/policies/registry.ts";
+import { readSchedulerConfiguration } from "../../src/scenario/scheduler-configuration.ts";
+import { Explainer, type Explanation } from "../../src/snapshot/explain.ts";
 import {
   type Json,
   type RecordedStep,
   type Recording,
   readRecording,
-} from "../../tools/validation/decisions/recording.js";
-import { objectsOf } from "./support.js";
+} from "../../tools/validation/decisions/recording.ts";
+import { objectsOf } from "./support.ts";
 
 const FOLDER = new URL("../../tools/recordings/kube-scheduler-1.34/", import.meta.url);
 const names = readdirSync(FOLDER).filter((name) => /^[0-2][0-9]-.*\.json\.gz$/.test(name));

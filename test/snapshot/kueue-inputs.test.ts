@@ -1,11 +1,11 @@
 /** Tests which objects and fields Kueue's admission takes into account, and the warnings about the others. */
 import { describe, expect, it } from "vitest";
-import { readManifests } from "../../src/kube/read/manifests.js";
-import { Problems } from "../../src/kube/read/problems.js";
-import { admitWorkloads } from "../../src/placement/queues.js";
-import { incompleteKueueWarnings } from "../../src/policies/kueue/warnings.js";
-import { configuration, flavor, job, KUEUE, queue, template } from "../cluster/queues/support.js";
-import { type Json, objectsOf } from "./support.js";
+import { readManifests } from "../../src/kube/read/manifests.ts";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { admitWorkloads } from "../../src/placement/queues.ts";
+import { incompleteKueueWarnings } from "../../src/policies/kueue/warnings.ts";
+import { configuration, flavor, job, KUEUE, queue, template } from "../cluster/queues/support.ts";
+import { type Json, objectsOf } from "./support.ts";
 
 const RED = [flavor(), ...queue("red", 4)];
 

@@ -1,12 +1,12 @@
 /** Explains Pending pods in a cluster with ten pods on each node. SEATRIAL_CASES sets the number of nodes. */
 import { describe, expect, it } from "vitest";
-import type { Node } from "../../src/kube/api/nodes.js";
-import type { KubernetesObject } from "../../src/kube/api/objects.js";
-import type { Pod } from "../../src/kube/api/pods.js";
-import { PlacementCluster } from "../../src/placement/cluster.js";
-import { defaultProfile } from "../../src/policies/profiles.js";
-import { Explainer } from "../../src/snapshot/explain.js";
-import { nodeJson, objectsOf, podJson } from "./support.js";
+import type { Node } from "../../src/kube/api/nodes.ts";
+import type { KubernetesObject } from "../../src/kube/api/objects.ts";
+import type { Pod } from "../../src/kube/api/pods.ts";
+import { PlacementCluster } from "../../src/placement/cluster.ts";
+import { defaultProfile } from "../../src/policies/profiles.ts";
+import { Explainer } from "../../src/snapshot/explain.ts";
+import { nodeJson, objectsOf, podJson } from "./support.ts";
 
 const NODES = Number(process.env.SEATRIAL_CASES ?? 600);
 const PODS = 10 * NODES;

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { lacksCapacity } from "../../src/base/metrics/pending-reasons.js";
-import { simulate } from "../../src/cluster/simulate.js";
-import { bindingConstraints, constraintsOf } from "../../src/report/phrases/constraints.js";
-import { compiledOf } from "../cluster/scenarios.js";
+import { present } from "../../src/base/assert.ts";
+import { lacksCapacity } from "../../src/base/metrics/pending-reasons.ts";
+import { simulate } from "../../src/cluster/simulate.ts";
+import { bindingConstraints, constraintsOf } from "../../src/report/phrases/constraints.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
 
 const { model, policies } = compiledOf(
   `

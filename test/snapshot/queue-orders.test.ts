@@ -1,10 +1,10 @@
 /** Tests the policies that order the scheduling queue, by scheduling the Pending pods of a snapshot. */
 import { describe, expect, it } from "vitest";
-import { schedulePending } from "../../src/placement/schedule.js";
-import { definePolicy } from "../../src/policies/policy.js";
-import { defaultProfile, withPolicy } from "../../src/policies/profiles.js";
-import { registryWith } from "../../src/policies/registry.js";
-import { clusterOf, type Json, nodeJson, objectsOf } from "./support.js";
+import { schedulePending } from "../../src/placement/schedule.ts";
+import { definePolicy } from "../../src/policies/policy.ts";
+import { defaultProfile, withPolicy } from "../../src/policies/profiles.ts";
+import { registryWith } from "../../src/policies/registry.ts";
+import { clusterOf, type Json, nodeJson, objectsOf } from "./support.ts";
 
 const pod = (namespace: string, name: string, requests: Json, labels: Json = {}): Json => ({
   apiVersion: "v1",

@@ -2,9 +2,9 @@
  * Generates small random clusters with every workload kind. Tests use them to compare the what-if analysis of
  * a snapshot (`seatrial schedule`) with the simulation.
  */
-import { type RandomStream, RandomStreams } from "../../src/engine/random.js";
-import { WORKLOAD_KINDS } from "../../src/kube/rules/workload-kinds.js";
-import type { Json } from "./support.js";
+import { type RandomStream, RandomStreams } from "../../src/engine/random.ts";
+import { WORKLOAD_KINDS } from "../../src/kube/rules/workload-kinds.ts";
+import type { Json } from "./support.ts";
 
 export interface RandomCluster {
   /** Each pool has one node, which is large enough for all pods. */

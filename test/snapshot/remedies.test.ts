@@ -3,10 +3,10 @@
  * identical Pending replicas into account.
  */
 import { describe, expect, it } from "vitest";
-import { describeChanges } from "../../src/snapshot/change-text.js";
-import type { Change } from "../../src/snapshot/changes.js";
-import { Explainer, type Explanation } from "../../src/snapshot/explain.js";
-import { clusterOf, type Json, nodeJson, objectsOf, podJson } from "./support.js";
+import { describeChanges } from "../../src/snapshot/change-text.ts";
+import type { Change } from "../../src/snapshot/changes.ts";
+import { Explainer, type Explanation } from "../../src/snapshot/explain.ts";
+import { clusterOf, type Json, nodeJson, objectsOf, podJson } from "./support.ts";
 
 const ZONE = "topology.kubernetes.io/zone";
 const HOSTNAME = "kubernetes.io/hostname";

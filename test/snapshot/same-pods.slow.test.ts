@@ -3,17 +3,17 @@
  * the simulation must end with the same pods. SEATRIAL_CASES sets the number of clusters.
  */
 import { expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
-import { MINUTE } from "../../src/base/units/time.js";
-import { objectsAt } from "../../src/cluster/store/objects-at.js";
-import type { KubernetesObject } from "../../src/kube/api/objects.js";
-import type { Pod } from "../../src/kube/api/pods.js";
-import { Problems } from "../../src/kube/read/problems.js";
-import { scheduleAfterChanges } from "../../src/placement/schedule-after-changes.js";
-import { type SnapshotChanges, whatIf } from "../../src/placement/what-if.js";
-import { compiledOf } from "../cluster/scenarios.js";
-import { randomCluster } from "./random-cluster.js";
-import { clusterOf, objectsOf } from "./support.js";
+import { present } from "../../src/base/assert.ts";
+import { MINUTE } from "../../src/base/units/time.ts";
+import { objectsAt } from "../../src/cluster/store/objects-at.ts";
+import type { KubernetesObject } from "../../src/kube/api/objects.ts";
+import type { Pod } from "../../src/kube/api/pods.ts";
+import { Problems } from "../../src/kube/read/problems.ts";
+import { scheduleAfterChanges } from "../../src/placement/schedule-after-changes.ts";
+import { type SnapshotChanges, whatIf } from "../../src/placement/what-if.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
+import { randomCluster } from "./random-cluster.ts";
+import { clusterOf, objectsOf } from "./support.ts";
 
 const SEEDS = Number(process.env.SEATRIAL_CASES ?? 8);
 

@@ -4,10 +4,10 @@
  */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { pendingPods } from "../../src/placement/schedule.js";
-import { applyChanges, type Change } from "../../src/snapshot/changes.js";
-import { Explainer } from "../../src/snapshot/explain.js";
-import { clusterOf, type Json, nodeJson, objectsOf, podJson } from "./support.js";
+import { pendingPods } from "../../src/placement/schedule.ts";
+import { applyChanges, type Change } from "../../src/snapshot/changes.ts";
+import { Explainer } from "../../src/snapshot/explain.ts";
+import { clusterOf, type Json, nodeJson, objectsOf, podJson } from "./support.ts";
 
 const ZONE = "topology.kubernetes.io/zone";
 const HOSTNAME = "kubernetes.io/hostname";

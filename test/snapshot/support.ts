@@ -1,8 +1,8 @@
-import type { KubernetesObject } from "../../src/kube/api/objects.js";
-import { readManifests } from "../../src/kube/read/manifests.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { type ClusterOptions, PlacementCluster } from "../../src/placement/cluster.js";
-import { defaultProfile } from "../../src/policies/profiles.js";
+import type { KubernetesObject } from "../../src/kube/api/objects.ts";
+import { readManifests } from "../../src/kube/read/manifests.ts";
+import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
+import { type ClusterOptions, PlacementCluster } from "../../src/placement/cluster.ts";
+import { defaultProfile } from "../../src/policies/profiles.ts";
 
 export type Json = Readonly<Record<string, unknown>>;
 

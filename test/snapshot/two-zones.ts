@@ -1,4 +1,4 @@
-import { compiledOf } from "../cluster/scenarios.js";
+import { compiledOf } from "../cluster/scenarios.ts";
 
 /** Two zones with one node each, and a workload with two replicas. The zone a fails. */
 export function twoZones(kind: string, podSpec: string, ...others: string[]) {

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { commit, git, weakApplication } from "../app/cli/git-repository.js";
-import { ROOT, Workspace } from "../app/cli/harness.js";
-import { configText } from "../report/check/results.js";
+import { commit, git, weakApplication } from "../app/cli/git-repository.ts";
+import { ROOT, Workspace } from "../app/cli/harness.ts";
+import { configText } from "../report/check/results.ts";
 
 interface Action {
   readonly inputs: Record<string, { readonly default?: string }>;

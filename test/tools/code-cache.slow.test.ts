@@ -2,8 +2,8 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { builtFile } from "../../src/base/package-files.js";
-import { MAIN, ROOT, Workspace } from "../app/cli/harness.js";
+import { builtFile } from "../../src/base/package-files.ts";
+import { MAIN, ROOT, Workspace } from "../app/cli/harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

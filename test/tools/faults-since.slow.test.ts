@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { changedSince, filesOf, isCommit } from "../../tools/faults/working-tree.js";
-import { commit, git } from "../app/cli/git-repository.js";
+import { changedSince, filesOf, isCommit } from "../../tools/faults/working-tree.ts";
+import { commit, git } from "../app/cli/git-repository.ts";
 
 const root = mkdtempSync(join(tmpdir(), "seatrial-since-"));
 afterAll(() => rmSync(root, { recursive: true }));

@@ -1,9 +1,9 @@
 import { runInNewContext } from "node:vm";
 import { describe, expect, test } from "vitest";
-import { faultsIn, sample } from "../../tools/faults/faults.js";
-import { type PlantedFault, withSwitches } from "../../tools/faults/plant.js";
-import { catchFaults, type Run, type Target, type TestFile } from "../../tools/faults/search.js";
-import { wordingIn } from "../../tools/faults/wording.js";
+import { faultsIn, sample } from "../../tools/faults/faults.ts";
+import { type PlantedFault, withSwitches } from "../../tools/faults/plant.ts";
+import { catchFaults, type Run, type Target, type TestFile } from "../../tools/faults/search.ts";
+import { wordingIn } from "../../tools/faults/wording.ts";
 
 function planted(source: string): PlantedFault[] {
   return faultsIn("src/a.ts", source).map((fault, id) => ({ ...fault, id }));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { mean, quantile, variance } from "../../src/engine/variates.js";
-import { inSeries } from "../../src/topology/routing.js";
+import { mean, quantile, variance } from "../../src/engine/variates.ts";
+import { inSeries } from "../../src/topology/routing.ts";
 
 describe("links in series", () => {
   const oneWayUs = { kind: "uniform", min: 0, max: 1200 } as const;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
+import { present } from "../../src/base/assert.ts";
 import {
   type CentreSpec,
   LABEL_HOSTNAME,
@@ -14,8 +14,8 @@ import {
   type TopologySpec,
   withJoining,
   withSurgeNodes,
-} from "../../src/topology/topology.js";
-import { constant, TOPOLOGY } from "../hand-made.js";
+} from "../../src/topology/topology.ts";
+import { constant, TOPOLOGY } from "../hand-made.ts";
 
 function pool(name: string, count: number, fields: Partial<NodePoolSpec> = {}): NodePoolSpec {
   return { name, count, allocatable: {}, labels: {}, taints: [], ...fields };

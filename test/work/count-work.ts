@@ -1,10 +1,10 @@
 /** Counts the work of this thread by wrapping a few methods, so that the product needs no counters of its own. */
 import { vi } from "vitest";
-import { Cluster } from "../../src/cluster/cluster.js";
-import { ClusterBase } from "../../src/cluster/cluster-base.js";
-import type { Simulated } from "../../src/cluster/simulate.js";
-import { Simulation } from "../../src/engine/simulation.js";
-import { SchedulingFramework } from "../../src/policies/framework/framework.js";
+import { Cluster } from "../../src/cluster/cluster.ts";
+import { ClusterBase } from "../../src/cluster/cluster-base.ts";
+import type { Simulated } from "../../src/cluster/simulate.ts";
+import { Simulation } from "../../src/engine/simulation.ts";
+import { SchedulingFramework } from "../../src/policies/framework/framework.ts";
 
 export interface Work {
   /** It includes paired runs, and those that only start a cluster. */

@@ -5,10 +5,10 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { Workspace } from "../app/cli/harness.js";
-import { textOf } from "../assessment/challenge/support.js";
-import { countWork, type Work } from "./count-work.js";
-import { JOBS } from "./jobs.js";
+import { Workspace } from "../app/cli/harness.ts";
+import { textOf } from "../assessment/challenge/support.ts";
+import { countWork, type Work } from "./count-work.ts";
+import { JOBS } from "./jobs.ts";
 
 /** A job that fails also has the simulations that it made before it said so. */
 type Counts = Work & { readonly simulationsBeforeFail?: number };

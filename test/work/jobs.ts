@@ -1,6 +1,6 @@
 /** Small versions of the jobs that users wait for. */
-import { HOST, rto, specOf, spread } from "../assessment/challenge/support.js";
-import { app } from "../outages/company.js";
+import { HOST, rto, specOf, spread } from "../assessment/challenge/support.ts";
+import { app } from "../outages/company.ts";
 
 const WEB = "deployment/default/web";
 const DB = "statefulset/default/db";

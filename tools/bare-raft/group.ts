@@ -6,19 +6,19 @@
  *
  * As in src/etcd, members are numbered from 0, and a member's Raft id is its number plus one.
  */
-import { assert, present } from "../../src/base/assert.js";
-import type { Micros } from "../../src/base/units/time.js";
-import type { CounterBasedStream, RandomStreams } from "../../src/engine/random.js";
-import { Simulation } from "../../src/engine/simulation.js";
-import { fastForwardIdle, type IdleFollower, type IdleGroup } from "../../src/etcd/idle-fast-forward.js";
-import { type MemberNumber, raftId } from "../../src/etcd/model.js";
-import type { HeartbeatId } from "../../src/etcd/tcp/types.js";
-import { type Effects, ETCD_RAFT_DEFAULTS, type RaftConfig } from "../../src/raft/host.js";
-import type { Message } from "../../src/raft/messages.js";
-import { RaftNode } from "../../src/raft/node.js";
-import { type DurableImage, EMPTY_DATA, type Entry, type MemberId, NONE } from "../../src/raft/state.js";
-import { BareLink, LOST } from "./link.js";
-import type { BareGroupModel, BareObserver, BareOutcome } from "./model.js";
+import { assert, present } from "../../src/base/assert.ts";
+import type { Micros } from "../../src/base/units/time.ts";
+import type { CounterBasedStream, RandomStreams } from "../../src/engine/random.ts";
+import { Simulation } from "../../src/engine/simulation.ts";
+import { fastForwardIdle, type IdleFollower, type IdleGroup } from "../../src/etcd/idle-fast-forward.ts";
+import { type MemberNumber, raftId } from "../../src/etcd/model.ts";
+import type { HeartbeatId } from "../../src/etcd/tcp/types.ts";
+import { type Effects, ETCD_RAFT_DEFAULTS, type RaftConfig } from "../../src/raft/host.ts";
+import type { Message } from "../../src/raft/messages.ts";
+import { RaftNode } from "../../src/raft/node.ts";
+import { type DurableImage, EMPTY_DATA, type Entry, type MemberId, NONE } from "../../src/raft/state.ts";
+import { BareLink, LOST } from "./link.ts";
+import type { BareGroupModel, BareObserver, BareOutcome } from "./model.ts";
 
 const BARE_EVENTS = [
   /** A member ticks. The arguments are (member, tick generation). */

@@ -5,11 +5,11 @@
  * heartbeats does not change the fate of later messages.
  */
 
-import type { Micros } from "../../src/base/units/time.js";
-import type { CounterBasedStream, RandomStreams } from "../../src/engine/random.js";
-import { quantile, upperBound } from "../../src/engine/variates.js";
-import type { PathModel } from "../../src/etcd/model.js";
-import type { HeartbeatId } from "../../src/etcd/tcp/types.js";
+import type { Micros } from "../../src/base/units/time.ts";
+import type { CounterBasedStream, RandomStreams } from "../../src/engine/random.ts";
+import { quantile, upperBound } from "../../src/engine/variates.ts";
+import type { PathModel } from "../../src/etcd/model.ts";
+import type { HeartbeatId } from "../../src/etcd/tcp/types.ts";
 
 /** The delay that {@link BareLink} returns for a lost message. */
 export const LOST = -1;

@@ -3,10 +3,10 @@
  * etcd's server.
  */
 
-import type { Micros } from "../../src/base/units/time.js";
-import type { MemberNumber, PathModel } from "../../src/etcd/model.js";
-import type { RaftConfig } from "../../src/raft/host.js";
-import type { RaftNode } from "../../src/raft/node.js";
+import type { Micros } from "../../src/base/units/time.ts";
+import type { MemberNumber, PathModel } from "../../src/etcd/model.ts";
+import type { RaftConfig } from "../../src/raft/host.ts";
+import type { RaftNode } from "../../src/raft/node.ts";
 
 export interface BareGroupModel {
   /** Number of members. All are voters and start at time 0. */

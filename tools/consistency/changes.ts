@@ -3,11 +3,11 @@
  * changes come from the members' logs, or from {@link replayChanges} applied to the order that the
  * linearizability check found.
  */
-import { assert } from "../../src/base/assert.js";
-import type { Micros } from "../../src/base/units/time.js";
-import { covers, type KeyRange, type KeyValue, type Operation } from "./history.js";
-import { applyRequest, KeyTable } from "./store.js";
-import { keysOf } from "./store-model.js";
+import { assert } from "../../src/base/assert.ts";
+import type { Micros } from "../../src/base/units/time.ts";
+import { covers, type KeyRange, type KeyValue, type Operation } from "./history.ts";
+import { applyRequest, KeyTable } from "./store.ts";
+import { keysOf } from "./store-model.ts";
 
 export interface ChangeEvent {
   readonly type: "put" | "delete";

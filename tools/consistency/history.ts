@@ -7,7 +7,7 @@
  * being proposed certainly had no effect, and must be omitted. A request that may still take effect later, as
  * after a timeout or a broken connection, must be recorded as an operation without `returnUs` and `answer`.
  */
-import type { Micros } from "../../src/base/units/time.js";
+import type { Micros } from "../../src/base/units/time.ts";
 
 export interface KeyValue {
   readonly key: string;

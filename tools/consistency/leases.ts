@@ -9,9 +9,9 @@
  *
  * All times are on one clock. The caller must allow for clock drift.
  */
-import { assert } from "../../src/base/assert.js";
-import { formatDuration, type Micros } from "../../src/base/units/time.js";
-import { atText, type Violation } from "./history.js";
+import { assert } from "../../src/base/assert.ts";
+import { formatDuration, type Micros } from "../../src/base/units/time.ts";
+import { atText, type Violation } from "./history.ts";
 
 /** A request that resets a lease's TTL: the grant or a keep-alive. */
 export interface LeaseRenewal {

@@ -8,13 +8,13 @@
  * each object is. This is the locality theorem, which Horn & Kroening 2015 and Lowe 2017 also use to reduce
  * the search. If any request can touch several keys, all keys are checked together.
  */
-import { assert } from "../../src/base/assert.js";
-import { atText, describeKv, describeOperation, type KeyValue, nameOf, type Operation } from "./history.js";
-import { findContradiction } from "./revision-checks.js";
-import { searchLinearization } from "./search.js";
-import { KeyTable, type StoreState } from "./store.js";
-import { keysOf, onlyKeyOf, StoreModel } from "./store-model.js";
-import { findValueContradiction } from "./value-checks.js";
+import { assert } from "../../src/base/assert.ts";
+import { atText, describeKv, describeOperation, type KeyValue, nameOf, type Operation } from "./history.ts";
+import { findContradiction } from "./revision-checks.ts";
+import { searchLinearization } from "./search.ts";
+import { KeyTable, type StoreState } from "./store.ts";
+import { keysOf, onlyKeyOf, StoreModel } from "./store-model.ts";
+import { findValueContradiction } from "./value-checks.ts";
 
 export interface LinearizabilityOptions {
   /** Whether to check the revisions and versions in responses. Defaults to true. */

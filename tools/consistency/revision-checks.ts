@@ -12,7 +12,7 @@ import {
   nameOf,
   type Operation,
   returnedKvs,
-} from "./history.js";
+} from "./history.ts";
 
 /** Operations that contradict each other, with an explanation. */
 export interface Contradiction {

@@ -6,8 +6,8 @@
  * These are etcd's API guarantees. Its robustness tests also compare such reads with a replay
  * (tests/robustness/validate).
  */
-import type { Micros } from "../../src/base/units/time.js";
-import type { StoreHistory } from "./changes.js";
+import type { Micros } from "../../src/base/units/time.ts";
+import type { StoreHistory } from "./changes.ts";
 import {
   atText,
   describeKv,
@@ -17,8 +17,8 @@ import {
   type Range,
   type RangeOutcome,
   type Violation,
-} from "./history.js";
-import { sameKv } from "./store-model.js";
+} from "./history.ts";
+import { sameKv } from "./store-model.ts";
 
 /** A completed read that a member served from its local state. */
 export interface SerializableRead {

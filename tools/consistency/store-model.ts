@@ -16,10 +16,10 @@ import {
   type Put,
   returnedKvs,
   type TxnPart,
-} from "./history.js";
-import type { SearchModel, Span } from "./search.js";
-import { applyRequest, decideTxn, type KeyTable, type StoreState } from "./store.js";
-import { ValueSupply } from "./value-supply.js";
+} from "./history.ts";
+import type { SearchModel, Span } from "./search.ts";
+import { applyRequest, decideTxn, type KeyTable, type StoreState } from "./store.ts";
+import { ValueSupply } from "./value-supply.ts";
 
 /**
  * Maps each revision to the keys that, according to the responses, were written at that revision. Each key

@@ -15,7 +15,7 @@ import {
   type KvRequest,
   type TxnPart,
   type TxnPartOutcome,
-} from "./history.js";
+} from "./history.ts";
 
 export interface StoreState {
   readonly revision: number;

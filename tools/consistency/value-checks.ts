@@ -14,8 +14,8 @@ import {
   type Operation,
   returnedKvs,
   type TxnPart,
-} from "./history.js";
-import type { Contradiction } from "./revision-checks.js";
+} from "./history.ts";
+import type { Contradiction } from "./revision-checks.ts";
 
 /**
  * A request that put a value, may have put one, or deleted the key. It took effect between its call and

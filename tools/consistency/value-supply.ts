@@ -3,8 +3,8 @@
  * that return the value and the remaining requests that may put it. A value that must still be read must not
  * be overwritten, unless a remaining request can put it again.
  */
-import { type KvRequest, type Operation, returnedKvs } from "./history.js";
-import type { StoreState } from "./store.js";
+import { type KvRequest, type Operation, returnedKvs } from "./history.ts";
+import type { StoreState } from "./store.ts";
 
 /**
  * The key-value pairs that an operation returns or may put. Each distinct pair is identified by a number,

@@ -12,10 +12,10 @@
  * Two further rules check that each event equals the committed change (content) and that no event arrives
  * before its write was issued (future).
  */
-import type { Micros } from "../../src/base/units/time.js";
-import type { ChangeEvent, StoreHistory } from "./changes.js";
-import { atText, covers, describeKv, type KeyRange, rangeText, type Violation } from "./history.js";
-import { sameKv } from "./store-model.js";
+import type { Micros } from "../../src/base/units/time.ts";
+import type { ChangeEvent, StoreHistory } from "./changes.ts";
+import { atText, covers, describeKv, type KeyRange, rangeText, type Violation } from "./history.ts";
+import { sameKv } from "./store-model.ts";
 
 /** One watch on one member, as the client observed it. */
 export interface WatchRecord {

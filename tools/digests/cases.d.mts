@@ -1,11 +1,11 @@
-import type { releasedFailureKind } from "../../src/base/failures/released-kinds.js";
-import type { Model } from "../../src/cluster/model/model.js";
-import type { simulate } from "../../src/cluster/simulate.js";
-import type { releasedEventKind } from "../../src/etcd/standalone/released-kinds.js";
-import type { runEtcdVariant } from "../../src/etcd/standalone/run.js";
-import type { fileSource } from "../../src/kube/read/files.js";
-import type { loadScenario } from "../../src/scenario/compile/compile.js";
-import type { loadEtcdStudy } from "../../src/scenario/etcd-study/etcd-study.js";
+import type { releasedFailureKind } from "../../src/base/failures/released-kinds.ts";
+import type { Model } from "../../src/cluster/model/model.ts";
+import type { simulate } from "../../src/cluster/simulate.ts";
+import type { releasedEventKind } from "../../src/etcd/standalone/released-kinds.ts";
+import type { runEtcdVariant } from "../../src/etcd/standalone/run.ts";
+import type { fileSource } from "../../src/kube/read/files.ts";
+import type { loadScenario } from "../../src/scenario/compile/compile.ts";
+import type { loadEtcdStudy } from "../../src/scenario/etcd-study/etcd-study.ts";
 
 export interface DigestRow {
   readonly scenario: string;

@@ -1,18 +1,18 @@
 /** Generates the tables of docs/reference/built-in-models.md from the registries that the simulation uses. */
-import { present } from "../../src/base/assert.js";
-import { durationText } from "../../src/base/units/duration-text.js";
-import { MILLISECOND } from "../../src/base/units/time.js";
-import { CONTAINER_NETWORKS } from "../../src/cluster/container-network/rules/cni/registry.js";
-import type { Convergence, Ipam } from "../../src/cluster/container-network/rules/cni/types.js";
-import { type NodeRepair, type NodeUpgrade, PROVIDERS, type Timer } from "../../src/kube/providers/table.js";
-import { OPERATORS } from "../../src/kube/read/operators/registry.js";
-import { BUILT_IN_PROFILES } from "../../src/scenario/applications/registry.js";
-import { CLOUD_PRODUCTS, type ProductCheck } from "../../src/scenario/cloud-products.js";
-import { EXTERNAL_PRESETS } from "../../src/scenario/external/presets.js";
-import { documentedJsonSchema } from "../../src/scenario/json-schema.js";
-import { type ApplicationProfile, applicationProfile } from "../../src/scenario/schema/applications.js";
-import { referenceOf, type Schema } from "./field-reference.js";
-import { code, escaped, markdownTable } from "./markdown.js";
+import { present } from "../../src/base/assert.ts";
+import { durationText } from "../../src/base/units/duration-text.ts";
+import { MILLISECOND } from "../../src/base/units/time.ts";
+import { CONTAINER_NETWORKS } from "../../src/cluster/container-network/rules/cni/registry.ts";
+import type { Convergence, Ipam } from "../../src/cluster/container-network/rules/cni/types.ts";
+import { type NodeRepair, type NodeUpgrade, PROVIDERS, type Timer } from "../../src/kube/providers/table.ts";
+import { OPERATORS } from "../../src/kube/read/operators/registry.ts";
+import { BUILT_IN_PROFILES } from "../../src/scenario/applications/registry.ts";
+import { CLOUD_PRODUCTS, type ProductCheck } from "../../src/scenario/cloud-products.ts";
+import { EXTERNAL_PRESETS } from "../../src/scenario/external/presets.ts";
+import { documentedJsonSchema } from "../../src/scenario/json-schema.ts";
+import { type ApplicationProfile, applicationProfile } from "../../src/scenario/schema/applications.ts";
+import { referenceOf, type Schema } from "./field-reference.ts";
+import { code, escaped, markdownTable } from "./markdown.ts";
 
 /** Returns the Markdown tables, keyed by the name of the generated section of the page that each one fills. */
 export function builtInModelsReference(): Record<string, string> {

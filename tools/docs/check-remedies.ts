@@ -1,13 +1,13 @@
 /** Lists the remedies that `seatrial check` tries for a rule, for the rule's page. */
 
-import { fail } from "../../src/base/assert.js";
-import { RULES, type RuleName } from "../../src/check/rules/list.js";
-import { candidatesOf, PRE_STOP_SECONDS } from "../../src/remedies/workloads/candidates.js";
-import * as disruptions from "../../src/remedies/workloads/disruptions.js";
-import * as placement from "../../src/remedies/workloads/placement.js";
-import * as pods from "../../src/remedies/workloads/pods.js";
-import type { Remedy } from "../../src/remedies/workloads/remedy.js";
-import * as replicas from "../../src/remedies/workloads/replicas.js";
+import { fail } from "../../src/base/assert.ts";
+import { RULES, type RuleName } from "../../src/check/rules/list.ts";
+import { candidatesOf, PRE_STOP_SECONDS } from "../../src/remedies/workloads/candidates.ts";
+import * as disruptions from "../../src/remedies/workloads/disruptions.ts";
+import * as placement from "../../src/remedies/workloads/placement.ts";
+import * as pods from "../../src/remedies/workloads/pods.ts";
+import type { Remedy } from "../../src/remedies/workloads/remedy.ts";
+import * as replicas from "../../src/remedies/workloads/replicas.ts";
 
 const {
   preStopSleep: _,

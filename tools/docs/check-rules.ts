@@ -1,9 +1,9 @@
 /** Generates the list of the rules of `seatrial check`, and the page of each rule. */
-import { RULES, type RuleName } from "../../src/check/rules/list.js";
-import { codeBlock } from "../../src/report/check/markdown.js";
-import { wrapped } from "../../src/report/terminal/wrap.js";
-import { remedyBlocks } from "./check-remedies.js";
-import { code, markdownTable } from "./markdown.js";
+import { RULES, type RuleName } from "../../src/check/rules/list.ts";
+import { codeBlock } from "../../src/report/check/markdown.ts";
+import { wrapped } from "../../src/report/terminal/wrap.ts";
+import { remedyBlocks } from "./check-remedies.ts";
+import { code, markdownTable } from "./markdown.ts";
 
 const PAGE_WIDTH = 120;
 

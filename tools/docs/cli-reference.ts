@@ -1,8 +1,8 @@
 /** Generates the command sections of docs/reference/cli.md from the same definitions that `--help` prints. */
 import { type Argument, Command, Help, type Option } from "commander";
-import { addCommands } from "../../src/app/cli/program.js";
-import { code, escaped, headingLink, markdownTable } from "./markdown.js";
-import { type NamedRow, SharedRows } from "./shared-rows.js";
+import { addCommands } from "../../src/app/cli/program.ts";
+import { code, escaped, headingLink, markdownTable } from "./markdown.ts";
+import { type NamedRow, SharedRows } from "./shared-rows.ts";
 
 const help = new Help();
 

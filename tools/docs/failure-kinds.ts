@@ -1,7 +1,7 @@
 /** Generates the table of docs/reference/failure-kinds.md. */
-import { FAILURE_KINDS } from "../../src/base/failures/failure-kinds.js";
-import { PARAMETER_GROUPS } from "../../src/scenario/failure-parameters.js";
-import { code, markdownTable } from "./markdown.js";
+import { FAILURE_KINDS } from "../../src/base/failures/failure-kinds.ts";
+import { PARAMETER_GROUPS } from "../../src/scenario/failure-parameters.ts";
+import { code, markdownTable } from "./markdown.ts";
 
 export function failureKindsReference(): string {
   const keys = (names: readonly string[]): string => names.map(code).join(", ");

@@ -1,14 +1,14 @@
 /** Generates the field tables of the Scenario, Study and EtcdStudy references from their schemas. */
-import { present } from "../../src/base/assert.js";
-import { checkSchema } from "../../src/check/config.js";
-import { etcdStudySchema } from "../../src/scenario/etcd-study/schema.js";
-import { documentedJsonSchema } from "../../src/scenario/json-schema.js";
-import { CLUSTER_FIELDS } from "../../src/scenario/schema/check.js";
-import { scenarioSchema } from "../../src/scenario/schema/scenario.js";
-import { studySchema } from "../../src/scenario/schema/study.js";
-import { code, escaped, headingLink, markdownTable } from "./markdown.js";
-import { scenarioPageOf } from "./scenario-pages.js";
-import { type NamedRow, SharedRows } from "./shared-rows.js";
+import { present } from "../../src/base/assert.ts";
+import { checkSchema } from "../../src/check/config.ts";
+import { etcdStudySchema } from "../../src/scenario/etcd-study/schema.ts";
+import { documentedJsonSchema } from "../../src/scenario/json-schema.ts";
+import { CLUSTER_FIELDS } from "../../src/scenario/schema/check.ts";
+import { scenarioSchema } from "../../src/scenario/schema/scenario.ts";
+import { studySchema } from "../../src/scenario/schema/study.ts";
+import { code, escaped, headingLink, markdownTable } from "./markdown.ts";
+import { scenarioPageOf } from "./scenario-pages.ts";
+import { type NamedRow, SharedRows } from "./shared-rows.ts";
 
 /** The JSON Schema keywords that the generators read. */
 export interface Schema {

@@ -1,5 +1,5 @@
 /** Helpers for the generated parts of the manual. */
-import { assert } from "../../src/base/assert.js";
+import { assert } from "../../src/base/assert.ts";
 
 export function markdownTable(header: readonly string[], rows: readonly (readonly string[])[]): string {
   const line = (cells: readonly string[]): string =>

@@ -1,9 +1,9 @@
 /** Generates the tables of docs/reference/metrics.md from the metric definitions in the code. */
-import { wholeRunMetric } from "../../src/base/metrics/before-failure.js";
-import { SUBJECT_FORMS } from "../../src/base/metrics/metric-definition.js";
-import type { MetricTable } from "../../src/base/metrics/metric-table.js";
-import { BOUND_FORMATS } from "../../src/scenario/objectives.js";
-import { code, markdownTable } from "./markdown.js";
+import { wholeRunMetric } from "../../src/base/metrics/before-failure.ts";
+import { SUBJECT_FORMS } from "../../src/base/metrics/metric-definition.ts";
+import type { MetricTable } from "../../src/base/metrics/metric-table.ts";
+import { BOUND_FORMATS } from "../../src/scenario/objectives.ts";
+import { code, markdownTable } from "./markdown.ts";
 
 type Metric = MetricTable["all"][number];
 

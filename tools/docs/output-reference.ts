@@ -1,9 +1,9 @@
 /** Generates the tables of the reference of output files that explain the values of a column. */
-import { CAUSE_KINDS, type CauseKind } from "../../src/base/metrics/cause-kinds.js";
-import { CAUSES, CONDITIONS } from "../../src/base/metrics/conditions.js";
-import { EVENT_KINDS, type EventKindDefinition } from "../../src/base/metrics/event-kinds.js";
-import { CAPACITY_STAGES, USER_STAGES } from "../../src/base/metrics/recovery-breakdown.js";
-import { code, markdownTable } from "./markdown.js";
+import { CAUSE_KINDS, type CauseKind } from "../../src/base/metrics/cause-kinds.ts";
+import { CAUSES, CONDITIONS } from "../../src/base/metrics/conditions.ts";
+import { EVENT_KINDS, type EventKindDefinition } from "../../src/base/metrics/event-kinds.ts";
+import { CAPACITY_STAGES, USER_STAGES } from "../../src/base/metrics/recovery-breakdown.ts";
+import { code, markdownTable } from "./markdown.ts";
 
 /** The Markdown tables of each page, keyed by the name of the generated section that each one fills. */
 export const OUTPUT_TABLES: Readonly<Record<string, () => Record<string, string>>> = {

@@ -1,10 +1,10 @@
 /** Generates the tables of docs/reference/procedures.md from the built-in profiles and presets. */
-import { PROCEDURE_NAMES } from "../../src/cluster/applications/rules/procedures.js";
-import { BUILT_IN_PROFILES } from "../../src/scenario/applications/registry.js";
-import { EXTERNAL_PRESETS } from "../../src/scenario/external/presets.js";
-import type { ProcedureRow } from "../../src/scenario/schema/procedures.js";
-import { code, escaped, headingLink, markdownTable } from "./markdown.js";
-import { SharedRows } from "./shared-rows.js";
+import { PROCEDURE_NAMES } from "../../src/cluster/applications/rules/procedures.ts";
+import { BUILT_IN_PROFILES } from "../../src/scenario/applications/registry.ts";
+import { EXTERNAL_PRESETS } from "../../src/scenario/external/presets.ts";
+import type { ProcedureRow } from "../../src/scenario/schema/procedures.ts";
+import { code, escaped, headingLink, markdownTable } from "./markdown.ts";
+import { SharedRows } from "./shared-rows.ts";
 
 const PRODUCTS = [
   ...BUILT_IN_PROFILES,

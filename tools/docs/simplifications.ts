@@ -1,10 +1,10 @@
 /** Generates the tables of simplifications in docs/reference/simplifications.md. */
 
-import { DOUBTS } from "../../src/assessment/doubts/table.js";
-import { SIMPLIFICATIONS } from "../../src/assessment/simplifications/table.js";
-import { SIMPLIFICATION_NAMES, type SimplificationName } from "../../src/base/simplification-names.js";
-import { WARNINGS, type WarningRow } from "../../src/base/warnings.js";
-import { code, markdownTable } from "./markdown.js";
+import { DOUBTS } from "../../src/assessment/doubts/table.ts";
+import { SIMPLIFICATIONS } from "../../src/assessment/simplifications/table.ts";
+import { SIMPLIFICATION_NAMES, type SimplificationName } from "../../src/base/simplification-names.ts";
+import { WARNINGS, type WarningRow } from "../../src/base/warnings.ts";
+import { code, markdownTable } from "./markdown.ts";
 
 export function doubtsReference(): string {
   return markdownTable(

@@ -1,6 +1,6 @@
 /** Vitest runs this module before each test file. */
 import { beforeEach, expect } from "vitest";
-import { beginTestFile, restartWatchdog } from "./switches.js";
+import { beginTestFile, restartWatchdog } from "./switches.ts";
 
 beginTestFile(expect.getState().testPath ?? "");
 beforeEach(restartWatchdog);

@@ -8,13 +8,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Command, InvalidArgumentError } from "commander";
-import { cpuSeconds } from "./cpu-time.js";
-import { type Fault, faultsIn, sample } from "./faults.js";
-import { type PlantedFault, withSwitches } from "./plant.js";
-import { catchFaults, type Run } from "./search.js";
-import { Suite } from "./suite.js";
-import { wordingIn } from "./wording.js";
-import { changedSince, filesOf, isCommit } from "./working-tree.js";
+import { cpuSeconds } from "./cpu-time.ts";
+import { type Fault, faultsIn, sample } from "./faults.ts";
+import { type PlantedFault, withSwitches } from "./plant.ts";
+import { catchFaults, type Run } from "./search.ts";
+import { Suite } from "./suite.ts";
+import { wordingIn } from "./wording.ts";
+import { changedSince, filesOf, isCommit } from "./working-tree.ts";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 

@@ -1,5 +1,5 @@
 /** Writes faults into a source file, each behind a switch, so that one build serves all of them. */
-import type { Fault } from "./faults.js";
+import type { Fault } from "./faults.ts";
 
 /** The id of a fault is the argument with which the code asks `plantedFault` (switches.ts) whether it is on. */
 export interface PlantedFault extends Fault {

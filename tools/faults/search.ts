@@ -7,7 +7,7 @@
  * lower bound.
  */
 import { dirname } from "node:path";
-import type { PlantedFault } from "./plant.js";
+import type { PlantedFault } from "./plant.ts";
 
 export interface TestFile {
   readonly path: string;

@@ -4,9 +4,9 @@ import { relative, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { sum } from "d3-array";
 import { createVitest, parseCLI, type TestModule, type TestSpecification, type Vitest } from "vitest/node";
-import { present } from "../../src/base/assert.js";
-import type { Failure, Run, TestFile } from "./search.js";
-import type { Switches } from "./switches.js";
+import { present } from "../../src/base/assert.ts";
+import type { Failure, Run, TestFile } from "./search.ts";
+import type { Switches } from "./switches.ts";
 
 /** A test that needs more CPU time than this, plus a multiple of the longest usual duration, is taken to be endless. */
 const LIMIT = { seconds: 15, factor: 3 };

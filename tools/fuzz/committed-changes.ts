@@ -3,10 +3,10 @@
  * and the times at which leases ended.
  */
 
-import type { Micros } from "../../src/base/units/time.js";
-import type { LoggedRequest, WatchEvent } from "../../src/etcd/requests.js";
-import { type RevisionChanges, StoreHistory } from "../consistency/changes.js";
-import { FuzzViolation } from "./violation.js";
+import type { Micros } from "../../src/base/units/time.ts";
+import type { LoggedRequest, WatchEvent } from "../../src/etcd/requests.ts";
+import { type RevisionChanges, StoreHistory } from "../consistency/changes.ts";
+import { FuzzViolation } from "./violation.ts";
 
 export class CommittedChanges {
   /** The requests that changed the store. */

@@ -2,7 +2,7 @@
  * Coverage counters of the fuzzer: how often each kind of fault and each protocol transition occurred. The
  * names are keys of the --json output and must not change.
  */
-import type { TcpCounters } from "../../src/etcd/tcp/endpoint.js";
+import type { TcpCounters } from "../../src/etcd/tcp/endpoint.ts";
 
 /**
  * The kinds of fault that are counted. A planned fault that is skipped, such as killing a member that is

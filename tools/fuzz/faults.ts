@@ -2,19 +2,19 @@
  * Injects the faults of a fuzz plan into a simulated etcd cluster. A temporary fault is reverted when its
  * duration ends, or earlier if `heal` is called.
  */
-import { unreachable } from "../../src/base/assert.js";
-import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.js";
-import type { RecordSink } from "../../src/etcd/clients/client-record.js";
-import { targetOf } from "../../src/etcd/clients/client-record.js";
-import { OpenLoopWriter } from "../../src/etcd/clients/workloads.js";
-import { type HostId, type MemberNumber, raftId } from "../../src/etcd/model.js";
-import type { Request, ResponseBody } from "../../src/etcd/requests.js";
-import type { EtcdSimulation } from "../../src/etcd/simulation.js";
-import { membersOf } from "../../src/raft/configuration.js";
-import type { Counter, FaultKind } from "./counts.js";
-import type { FuzzObserver } from "./observer.js";
-import type { Fault, FuzzPlan, MemberSelector } from "./plan.js";
-import { Administrator, type Script, type Step } from "./script.js";
+import { unreachable } from "../../src/base/assert.ts";
+import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.ts";
+import type { RecordSink } from "../../src/etcd/clients/client-record.ts";
+import { targetOf } from "../../src/etcd/clients/client-record.ts";
+import { OpenLoopWriter } from "../../src/etcd/clients/workloads.ts";
+import { type HostId, type MemberNumber, raftId } from "../../src/etcd/model.ts";
+import type { Request, ResponseBody } from "../../src/etcd/requests.ts";
+import type { EtcdSimulation } from "../../src/etcd/simulation.ts";
+import { membersOf } from "../../src/raft/configuration.ts";
+import type { Counter, FaultKind } from "./counts.ts";
+import type { FuzzObserver } from "./observer.ts";
+import type { Fault, FuzzPlan, MemberSelector } from "./plan.ts";
+import { Administrator, type Script, type Step } from "./script.ts";
 
 /**
  * How many times the administrator tries a request, pausing between attempts. Retries stop once the faults

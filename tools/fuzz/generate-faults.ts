@@ -1,10 +1,10 @@
 /** Generates the random faults of a fuzz run. */
-import { unreachable } from "../../src/base/assert.js";
-import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.js";
-import type { Variate } from "../../src/base/units/variate.js";
-import type { EtcdModel, HostId, MemberNumber } from "../../src/etcd/model.js";
-import type { BugName, Fault, FaultType, MemberSelector } from "./plan.js";
-import type { Sampler } from "./sampler.js";
+import { unreachable } from "../../src/base/assert.ts";
+import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.ts";
+import type { Variate } from "../../src/base/units/variate.ts";
+import type { EtcdModel, HostId, MemberNumber } from "../../src/etcd/model.ts";
+import type { BugName, Fault, FaultType, MemberSelector } from "./plan.ts";
+import type { Sampler } from "./sampler.ts";
 
 const MIN_FAULTS = 5;
 const MAX_FAULTS = 11;

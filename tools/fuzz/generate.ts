@@ -1,9 +1,9 @@
 /** Generates the plan of a fuzz run from its seed. */
 
-import { present } from "../../src/base/assert.js";
-import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.js";
-import type { Variate } from "../../src/base/units/variate.js";
-import { RandomStreams } from "../../src/engine/random.js";
+import { present } from "../../src/base/assert.ts";
+import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.ts";
+import type { Variate } from "../../src/base/units/variate.ts";
+import { RandomStreams } from "../../src/engine/random.ts";
 import {
   ETCD_MODEL_DEFAULTS,
   type EtcdCosts,
@@ -11,11 +11,11 @@ import {
   type HostModel,
   type MemberModel,
   type PathModel,
-} from "../../src/etcd/model.js";
-import { settingsOfVersion } from "../../src/etcd/versions.js";
-import { randomFaults } from "./generate-faults.js";
-import type { BugName, ClientPlan, FuzzPlan } from "./plan.js";
-import { Sampler } from "./sampler.js";
+} from "../../src/etcd/model.ts";
+import { settingsOfVersion } from "../../src/etcd/versions.ts";
+import { randomFaults } from "./generate-faults.ts";
+import type { BugName, ClientPlan, FuzzPlan } from "./plan.ts";
+import { Sampler } from "./sampler.ts";
 
 /** The minimum duration of a run's fault phase. */
 const MIN_FAULT_PHASE_US: Micros = 60 * SECOND;

@@ -1,15 +1,15 @@
 /** Converts the clients' records to the input of the consistency checkers and runs the checkers. */
 
-import type { Micros } from "../../src/base/units/time.js";
-import { type ClientRecord, outcomeClass } from "../../src/etcd/clients/client-record.js";
-import { isKvOutcome, isKvRequest, type Operation, type Violation } from "../consistency/history.js";
-import { checkLeases, type LeaseRecord, type LeaseRenewal } from "../consistency/leases.js";
-import { checkLinearizability } from "../consistency/linearizability.js";
-import { checkSerializableReads, type SerializableRead } from "../consistency/serializable.js";
-import { checkWatches, type WatchRecord } from "../consistency/watches.js";
-import type { Watcher } from "./clients/watcher.js";
-import type { CommittedChanges } from "./committed-changes.js";
-import { FuzzViolation } from "./violation.js";
+import type { Micros } from "../../src/base/units/time.ts";
+import { type ClientRecord, outcomeClass } from "../../src/etcd/clients/client-record.ts";
+import { isKvOutcome, isKvRequest, type Operation, type Violation } from "../consistency/history.ts";
+import { checkLeases, type LeaseRecord, type LeaseRenewal } from "../consistency/leases.ts";
+import { checkLinearizability } from "../consistency/linearizability.ts";
+import { checkSerializableReads, type SerializableRead } from "../consistency/serializable.ts";
+import { checkWatches, type WatchRecord } from "../consistency/watches.ts";
+import type { Watcher } from "./clients/watcher.ts";
+import type { CommittedChanges } from "./committed-changes.ts";
+import { FuzzViolation } from "./violation.ts";
 
 export interface Histories {
   readonly records: readonly ClientRecord[];

@@ -2,14 +2,14 @@
  * Bugs that can be injected to verify that the fuzzer finds them. They replace methods of each server process
  * when it boots, so the etcd model contains no code for them.
  */
-import { unreachable } from "../../src/base/assert.js";
-import type { Member } from "../../src/etcd/member/member.js";
-import type { Server } from "../../src/etcd/member/server.js";
-import type { EtcdSimulation } from "../../src/etcd/simulation.js";
-import type { WatchHistory } from "../../src/etcd/store/watch.js";
-import type { Message } from "../../src/raft/messages.js";
-import { type DurableImage, NONE } from "../../src/raft/state.js";
-import type { BugName } from "./plan.js";
+import { unreachable } from "../../src/base/assert.ts";
+import type { Member } from "../../src/etcd/member/member.ts";
+import type { Server } from "../../src/etcd/member/server.ts";
+import type { EtcdSimulation } from "../../src/etcd/simulation.ts";
+import type { WatchHistory } from "../../src/etcd/store/watch.ts";
+import type { Message } from "../../src/raft/messages.ts";
+import { type DurableImage, NONE } from "../../src/raft/state.ts";
+import type { BugName } from "./plan.ts";
 
 /** Injects the bug into every etcd server process that starts after this call. */
 export function injectBug(world: EtcdSimulation, name: BugName): void {

@@ -11,17 +11,17 @@ import { availableParallelism } from "node:os";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
-import { EXIT } from "../../src/app/cli/exit.js";
-import { interruptible } from "../../src/app/cli/interrupt.js";
-import { processTerminal, type Terminal } from "../../src/app/cli/terminal.js";
-import { SECOND } from "../../src/base/units/time.js";
-import { runJobs } from "../../src/experiments/runner/pool.js";
-import { labelOf, missingOf } from "./counts.js";
-import { randomPlan } from "./generate.js";
-import { BUG_NAMES, type BugName, type FuzzPlan } from "./plan.js";
-import { executePlan } from "./run.js";
-import { shrink } from "./shrink.js";
-import { addResults, EMPTY_RESULT, type FuzzBatch, type FuzzOptions, type FuzzResult } from "./task.js";
+import { EXIT } from "../../src/app/cli/exit.ts";
+import { interruptible } from "../../src/app/cli/interrupt.ts";
+import { processTerminal, type Terminal } from "../../src/app/cli/terminal.ts";
+import { SECOND } from "../../src/base/units/time.ts";
+import { runJobs } from "../../src/experiments/runner/pool.ts";
+import { labelOf, missingOf } from "./counts.ts";
+import { randomPlan } from "./generate.ts";
+import { BUG_NAMES, type BugName, type FuzzPlan } from "./plan.ts";
+import { executePlan } from "./run.ts";
+import { shrink } from "./shrink.ts";
+import { addResults, EMPTY_RESULT, type FuzzBatch, type FuzzOptions, type FuzzResult } from "./task.ts";
 
 const DEFAULT_RUNS = 10_000;
 /** With at least this many runs, every kind of fault and every transition must occur. */
@@ -101,7 +101,7 @@ async function runCampaign(options: Arguments, terminal: Terminal): Promise<Camp
         common,
         jobs,
         order: jobs.map((_, i) => i),
-        task: new URL("./task.js", import.meta.url).href,
+        task: new URL("./task.ts", import.meta.url).href,
         onOutcome: (_, outcome) => {
           if (outcome.status === "done") result = addResults(result, outcome.result);
           else if (outcome.status === "failed") error ??= outcome.error;

@@ -3,20 +3,20 @@
  * agree, and counts protocol transitions.
  */
 
-import type { Micros } from "../../src/base/units/time.js";
-import type { EtcdEvent } from "../../src/etcd/events.js";
-import type { EtcdObserver, InternalEvent } from "../../src/etcd/group-types.js";
-import { type EtcdModel, type MemberNumber, raftId } from "../../src/etcd/model.js";
-import type { LoggedRequest } from "../../src/etcd/requests.js";
-import type { EtcdSimulation } from "../../src/etcd/simulation.js";
-import { RaftInvariants } from "../../src/raft/checkers.js";
-import { changeConfiguration, simpleConfiguration } from "../../src/raft/configuration.js";
-import type { Message } from "../../src/raft/messages.js";
-import type { RaftNode } from "../../src/raft/node.js";
-import { type Configuration, type ConfigurationChange, NONE, type Role } from "../../src/raft/state.js";
-import type { CommittedChanges } from "./committed-changes.js";
-import type { Counter, Transition } from "./counts.js";
-import { FuzzViolation } from "./violation.js";
+import type { Micros } from "../../src/base/units/time.ts";
+import type { EtcdEvent } from "../../src/etcd/events.ts";
+import type { EtcdObserver, InternalEvent } from "../../src/etcd/group-types.ts";
+import { type EtcdModel, type MemberNumber, raftId } from "../../src/etcd/model.ts";
+import type { LoggedRequest } from "../../src/etcd/requests.ts";
+import type { EtcdSimulation } from "../../src/etcd/simulation.ts";
+import { RaftInvariants } from "../../src/raft/checkers.ts";
+import { changeConfiguration, simpleConfiguration } from "../../src/raft/configuration.ts";
+import type { Message } from "../../src/raft/messages.ts";
+import type { RaftNode } from "../../src/raft/node.ts";
+import { type Configuration, type ConfigurationChange, NONE, type Role } from "../../src/raft/state.ts";
+import type { CommittedChanges } from "./committed-changes.ts";
+import type { Counter, Transition } from "./counts.ts";
+import { FuzzViolation } from "./violation.ts";
 
 /** State machines are compared at every log index that is a multiple of this. */
 const COMPARED_EVERY = 64;

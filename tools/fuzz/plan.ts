@@ -4,10 +4,10 @@
  * they must not change.
  */
 
-import type { Micros } from "../../src/base/units/time.js";
-import type { Variate } from "../../src/base/units/variate.js";
-import type { EtcdModel, HostId, MemberNumber } from "../../src/etcd/model.js";
-import type { MixedOperation } from "./clients/mixed-client.js";
+import type { Micros } from "../../src/base/units/time.ts";
+import type { Variate } from "../../src/base/units/variate.ts";
+import type { EtcdModel, HostId, MemberNumber } from "../../src/etcd/model.ts";
+import type { MixedOperation } from "./clients/mixed-client.ts";
 
 export interface FuzzPlan {
   /** Seeds the random streams of the network, the disks and the clients. */

@@ -2,25 +2,25 @@
  * Executes one fuzz run. It starts an etcd cluster, runs the clients and injects the faults, heals the
  * cluster, waits for it to recover, and checks the recorded histories.
  */
-import { AssertionError, unreachable } from "../../src/base/assert.js";
-import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.js";
-import type { ClientHost } from "../../src/etcd/clients/client.js";
-import { type ClientRecord, History, outcomeClass, targetOf } from "../../src/etcd/clients/client-record.js";
-import type { HostId, MemberNumber } from "../../src/etcd/model.js";
-import { EtcdSimulation } from "../../src/etcd/simulation.js";
-import { RaftViolation } from "../../src/raft/checkers.js";
-import { LeaseHolder } from "./clients/lease-holder.js";
-import { MixedClient } from "./clients/mixed-client.js";
-import { Watcher } from "./clients/watcher.js";
-import { CommittedChanges } from "./committed-changes.js";
-import { Counter, type Counts } from "./counts.js";
-import { FaultInjector } from "./faults.js";
-import { checkHistories } from "./histories.js";
-import { injectBug } from "./injected-bugs.js";
-import { FuzzObserver } from "./observer.js";
-import type { ClientPlan, FuzzPlan } from "./plan.js";
-import type { Script } from "./script.js";
-import { FuzzViolation } from "./violation.js";
+import { AssertionError, unreachable } from "../../src/base/assert.ts";
+import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.ts";
+import type { ClientHost } from "../../src/etcd/clients/client.ts";
+import { type ClientRecord, History, outcomeClass, targetOf } from "../../src/etcd/clients/client-record.ts";
+import type { HostId, MemberNumber } from "../../src/etcd/model.ts";
+import { EtcdSimulation } from "../../src/etcd/simulation.ts";
+import { RaftViolation } from "../../src/raft/checkers.ts";
+import { LeaseHolder } from "./clients/lease-holder.ts";
+import { MixedClient } from "./clients/mixed-client.ts";
+import { Watcher } from "./clients/watcher.ts";
+import { CommittedChanges } from "./committed-changes.ts";
+import { Counter, type Counts } from "./counts.ts";
+import { FaultInjector } from "./faults.ts";
+import { checkHistories } from "./histories.ts";
+import { injectBug } from "./injected-bugs.ts";
+import { FuzzObserver } from "./observer.ts";
+import type { ClientPlan, FuzzPlan } from "./plan.ts";
+import type { Script } from "./script.ts";
+import { FuzzViolation } from "./violation.ts";
 
 /** The violation that ended a run. */
 export interface Finding {

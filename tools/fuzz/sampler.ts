@@ -2,8 +2,8 @@
  * Makes random choices from one sequential random stream. The same seed and the same order of calls give the
  * same choices.
  */
-import { assert } from "../../src/base/assert.js";
-import type { RandomStream } from "../../src/engine/random.js";
+import { assert } from "../../src/base/assert.ts";
+import type { RandomStream } from "../../src/engine/random.ts";
 
 export class Sampler {
   readonly #stream: RandomStream;

@@ -3,16 +3,16 @@
  * requests and pauses, and resumes when each has completed.
  */
 
-import type { Micros } from "../../src/base/units/time.js";
-import type { CallResult, ClientHost } from "../../src/etcd/clients/client.js";
+import type { Micros } from "../../src/base/units/time.ts";
+import type { CallResult, ClientHost } from "../../src/etcd/clients/client.ts";
 import {
   type ClientOperation,
   OperationRecord,
   type RecordSink,
   targetOf,
-} from "../../src/etcd/clients/client-record.js";
-import type { EtcdModel, MemberNumber } from "../../src/etcd/model.js";
-import type { Request, ResponseBody } from "../../src/etcd/requests.js";
+} from "../../src/etcd/clients/client-record.ts";
+import type { EtcdModel, MemberNumber } from "../../src/etcd/model.ts";
+import type { Request, ResponseBody } from "../../src/etcd/requests.ts";
 
 /** A request to a member, or a pause. */
 export type Step =

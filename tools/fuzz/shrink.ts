@@ -4,9 +4,9 @@
  * attempt is an independent deterministic run, so the result is reproducible.
  */
 
-import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.js";
-import { ETCD_MODEL_DEFAULTS, type EtcdModel, type HostId, type MemberNumber } from "../../src/etcd/model.js";
-import type { ClientPlan, Fault, FuzzPlan, MemberSelector } from "./plan.js";
+import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.ts";
+import { ETCD_MODEL_DEFAULTS, type EtcdModel, type HostId, type MemberNumber } from "../../src/etcd/model.ts";
+import type { ClientPlan, Fault, FuzzPlan, MemberSelector } from "./plan.ts";
 
 export interface Shrunk {
   readonly plan: FuzzPlan;

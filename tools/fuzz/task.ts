@@ -1,8 +1,8 @@
 /** Executes batches of fuzz runs. The worker pool loads this module and passes it jobs. */
-import { addCounts, type Counts, zeroCounts } from "./counts.js";
-import { randomPlan } from "./generate.js";
-import type { BugName } from "./plan.js";
-import { executePlan, type Finding } from "./run.js";
+import { addCounts, type Counts, zeroCounts } from "./counts.ts";
+import { randomPlan } from "./generate.ts";
+import type { BugName } from "./plan.ts";
+import { executePlan, type Finding } from "./run.ts";
 
 /** The options shared by all batches. */
 export interface FuzzOptions {

@@ -1,7 +1,7 @@
-import { amountText } from "../../src/base/metrics/metric-text.js";
-import { listText } from "../../src/base/words.js";
-import { code } from "../docs/markdown.js";
-import type { Results } from "./results.js";
+import { amountText } from "../../src/base/metrics/metric-text.ts";
+import { listText } from "../../src/base/words.ts";
+import { code } from "../docs/markdown.ts";
+import type { Results } from "./results.ts";
 
 /** A shipped scenario in the gallery. The page has its question. */
 export interface Entry {

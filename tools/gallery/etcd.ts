@@ -1,10 +1,10 @@
-import { assert, present } from "../../src/base/assert.js";
-import { valueText } from "../../src/base/metrics/metric-text.js";
-import { secondsText } from "../../src/base/units/duration-text.js";
-import { boundsText, countText, listText } from "../../src/base/words.js";
-import { code } from "../docs/markdown.js";
-import { type Entries, wholeText } from "./entry.js";
-import { cellsOf, numberIn } from "./results.js";
+import { assert, present } from "../../src/base/assert.ts";
+import { valueText } from "../../src/base/metrics/metric-text.ts";
+import { secondsText } from "../../src/base/units/duration-text.ts";
+import { boundsText, countText, listText } from "../../src/base/words.ts";
+import { code } from "../docs/markdown.ts";
+import { type Entries, wholeText } from "./entry.ts";
+import { cellsOf, numberIn } from "./results.ts";
 
 export const ETCD: Entries = {
   "etcd-layouts": {

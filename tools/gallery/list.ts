@@ -1,11 +1,11 @@
 /** The commands and answers of the gallery of shipped scenarios. test/docs/gallery.slow.test.ts runs them. */
-import type { Entries, Entry } from "./entry.js";
-import { ETCD } from "./etcd.js";
-import { LOAD } from "./load.js";
-import { NETWORKING } from "./networking.js";
-import { OUTAGES } from "./outages.js";
-import type { Results } from "./results.js";
-import { SCHEDULING } from "./scheduling.js";
+import type { Entries, Entry } from "./entry.ts";
+import { ETCD } from "./etcd.ts";
+import { LOAD } from "./load.ts";
+import { NETWORKING } from "./networking.ts";
+import { OUTAGES } from "./outages.ts";
+import type { Results } from "./results.ts";
+import { SCHEDULING } from "./scheduling.ts";
 
 export const GALLERY_PAGE = "docs/how-to/run-shipped-scenarios.md";
 

@@ -1,9 +1,9 @@
-import { assert } from "../../src/base/assert.js";
-import { percentText } from "../../src/base/metrics/metric-text.js";
-import { secondsText } from "../../src/base/units/duration-text.js";
-import { boundsText } from "../../src/base/words.js";
-import { type Entries, wholeText } from "./entry.js";
-import { numberIn } from "./results.js";
+import { assert } from "../../src/base/assert.ts";
+import { percentText } from "../../src/base/metrics/metric-text.ts";
+import { secondsText } from "../../src/base/units/duration-text.ts";
+import { boundsText } from "../../src/base/words.ts";
+import { type Entries, wholeText } from "./entry.ts";
+import { numberIn } from "./results.ts";
 
 export const LOAD: Entries = {
   "morning-peak": {

@@ -1,8 +1,8 @@
-import { assert } from "../../src/base/assert.js";
-import { secondsText } from "../../src/base/units/duration-text.js";
-import { boundsText } from "../../src/base/words.js";
-import { type Entries, namesText, wholeText } from "./entry.js";
-import { cellsOf, numberIn } from "./results.js";
+import { assert } from "../../src/base/assert.ts";
+import { secondsText } from "../../src/base/units/duration-text.ts";
+import { boundsText } from "../../src/base/words.ts";
+import { type Entries, namesText, wholeText } from "./entry.ts";
+import { cellsOf, numberIn } from "./results.ts";
 
 export const NETWORKING: Entries = {
   "front-doors": {

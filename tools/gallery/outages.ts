@@ -1,11 +1,11 @@
-import { assert } from "../../src/base/assert.js";
-import { percentText, valueText } from "../../src/base/metrics/metric-text.js";
-import { secondsText } from "../../src/base/units/duration-text.js";
-import { listAt, textAt, valueAt } from "../../src/base/units/plain-data.js";
-import { boundsText } from "../../src/base/words.js";
-import { code } from "../docs/markdown.js";
-import { type Entries, eurosText, namesText } from "./entry.js";
-import { cellsOf, numberIn, type Results, type Row } from "./results.js";
+import { assert } from "../../src/base/assert.ts";
+import { percentText, valueText } from "../../src/base/metrics/metric-text.ts";
+import { secondsText } from "../../src/base/units/duration-text.ts";
+import { listAt, textAt, valueAt } from "../../src/base/units/plain-data.ts";
+import { boundsText } from "../../src/base/words.ts";
+import { code } from "../docs/markdown.ts";
+import { type Entries, eurosText, namesText } from "./entry.ts";
+import { cellsOf, numberIn, type Results, type Row } from "./results.ts";
 
 export const OUTAGES: Entries = {
   "node-failure-defaults": {

@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "csv-parse/sync";
-import { assert, present } from "../../src/base/assert.js";
-import { listAt, textAt, valueAt } from "../../src/base/units/plain-data.js";
+import { assert, present } from "../../src/base/assert.ts";
+import { listAt, textAt, valueAt } from "../../src/base/units/plain-data.ts";
 
 export type Row = Readonly<Record<string, string>>;
 

@@ -1,11 +1,11 @@
-import { assert, present } from "../../src/base/assert.js";
-import { percentText } from "../../src/base/metrics/metric-text.js";
-import { secondsText } from "../../src/base/units/duration-text.js";
-import { sumOf } from "../../src/base/units/lists.js";
-import { boundsText, listText } from "../../src/base/words.js";
-import { code } from "../docs/markdown.js";
-import { type Entries, eurosText, namesText, wholeText } from "./entry.js";
-import { cellsOf, numberIn, type Ranked, type Results } from "./results.js";
+import { assert, present } from "../../src/base/assert.ts";
+import { percentText } from "../../src/base/metrics/metric-text.ts";
+import { secondsText } from "../../src/base/units/duration-text.ts";
+import { sumOf } from "../../src/base/units/lists.ts";
+import { boundsText, listText } from "../../src/base/words.ts";
+import { code } from "../docs/markdown.ts";
+import { type Entries, eurosText, namesText, wholeText } from "./entry.ts";
+import { cellsOf, numberIn, type Ranked, type Results } from "./results.ts";
 
 export const SCHEDULING: Entries = {
   "rolling-update": {

@@ -1,10 +1,10 @@
 /** Generates applications for the tests and the benchmark of `seatrial check`: well-built ones, and ones with one weakness. */
 
-import type { Severity } from "../../src/base/check/result.js";
-import type { Setting } from "../../src/base/metrics/settings.js";
-import type { RuleName } from "../../src/check/rules/list.js";
-import { type RandomStream, RandomStreams } from "../../src/engine/random.js";
-import { TAINT_UNREACHABLE } from "../../src/kube/api/well-known.js";
+import type { Severity } from "../../src/base/check/result.ts";
+import type { Setting } from "../../src/base/metrics/settings.ts";
+import type { RuleName } from "../../src/check/rules/list.ts";
+import { type RandomStream, RandomStreams } from "../../src/engine/random.ts";
+import { TAINT_UNREACHABLE } from "../../src/kube/api/well-known.ts";
 
 type Manifest = Record<string, unknown>;
 

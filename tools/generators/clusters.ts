@@ -1,6 +1,6 @@
 /** Generates Nodes, and snapshots in which generated applications run on random nodes. */
-import { RandomStreams } from "../../src/engine/random.js";
-import type { Application } from "./applications.js";
+import { RandomStreams } from "../../src/engine/random.ts";
+import type { Application } from "./applications.ts";
 
 type Manifest = Record<string, unknown>;
 

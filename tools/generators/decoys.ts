@@ -1,6 +1,6 @@
 /** Adds fields to a generated application that look like the cause of an outage, but change nothing. */
-import { RandomStreams } from "../../src/engine/random.js";
-import { type Application, requiredNodes } from "./applications.js";
+import { RandomStreams } from "../../src/engine/random.ts";
+import { type Application, requiredNodes } from "./applications.ts";
 
 type Fields = Record<string, unknown>;
 

@@ -1,8 +1,8 @@
 /** Edits of generated applications for the tests of `--baseline`: those that do no harm, and those that do. */
-import type { Severity } from "../../src/base/check/result.js";
-import { isMapping, valueAt } from "../../src/base/units/plain-data.js";
-import type { RandomStream } from "../../src/engine/random.js";
-import { type Application, generateApplication, manifestText, pick } from "./applications.js";
+import type { Severity } from "../../src/base/check/result.ts";
+import { isMapping, valueAt } from "../../src/base/units/plain-data.ts";
+import type { RandomStream } from "../../src/engine/random.ts";
+import { type Application, generateApplication, manifestText, pick } from "./applications.ts";
 
 type Manifest = Record<string, unknown>;
 type Path = readonly (string | number)[];

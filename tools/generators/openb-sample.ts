@@ -3,7 +3,7 @@
  * can run without the real files. Its node and pod sizes resemble a GPU cluster, with mostly single-GPU and
  * fractional-GPU pods and a few large ones. It contains no row of the real trace.
  */
-import type { RandomStream, RandomStreams } from "../../src/engine/random.js";
+import type { RandomStream, RandomStreams } from "../../src/engine/random.ts";
 
 export interface OpenbSampleSize {
   readonly nodes: number;

@@ -2,10 +2,10 @@
  * Generates small scenarios whose recovery is slow or depends on the placement: they have databases, zonal volumes,
  * a tainted pool, long tolerations and slow starts.
  */
-import { type RandomStream, RandomStreams } from "../../src/engine/random.js";
-import type { Survival } from "../../src/outages/survivals.js";
-import { LABEL_ZONE } from "../../src/topology/topology.js";
-import { pick } from "./applications.js";
+import { type RandomStream, RandomStreams } from "../../src/engine/random.ts";
+import type { Survival } from "../../src/outages/survivals.ts";
+import { LABEL_ZONE } from "../../src/topology/topology.ts";
+import { pick } from "./applications.ts";
 
 type Manifest = Record<string, unknown>;
 

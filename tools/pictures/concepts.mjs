@@ -6,10 +6,10 @@ import { basename, join } from "node:path";
 import { parse as parseCsv } from "csv-parse/sync";
 import { ticks } from "d3-array";
 import { parse as parseYaml } from "yaml";
-import { present } from "../../build/src/base/assert.js";
-import { percentText } from "../../build/src/base/metrics/metric-text.js";
-import { durationText } from "../../build/src/base/units/duration-text.js";
-import { SECOND } from "../../build/src/base/units/time.js";
+import { present } from "../../src/base/assert.ts";
+import { percentText } from "../../src/base/metrics/metric-text.ts";
+import { durationText } from "../../src/base/units/duration-text.ts";
+import { SECOND } from "../../src/base/units/time.ts";
 import { openReport, ROOT, saveElement } from "./capture.mjs";
 import { bar, bracket, horizontal, line, saveSvg, scale, TONES, text, vertical, WIDTH } from "./svg.mjs";
 

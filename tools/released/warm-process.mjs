@@ -3,10 +3,10 @@
  * and compiling the simulator than on simulating.
  */
 import { Writable } from "node:stream";
-import { thisInvocation } from "../../build/src/app/cli/invocation.js";
-import { main } from "../../build/src/app/cli/program.js";
-import { processTerminal } from "../../build/src/app/cli/terminal.js";
-import { tuneV8 } from "../../build/src/app/cli/v8-flags.js";
+import { thisInvocation } from "../../src/app/cli/invocation.ts";
+import { main } from "../../src/app/cli/program.ts";
+import { processTerminal } from "../../src/app/cli/terminal.ts";
+import { tuneV8 } from "../../src/app/cli/v8-flags.ts";
 
 tuneV8();
 process.on("message", async ({ args, cwd, PATH }) => {

@@ -13,18 +13,18 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { EXIT } from "../../src/app/cli/exit.js";
-import { counted, tableLines } from "../../src/base/text-table.js";
-import { AUTOSCALERS, autoscalingReplayOf } from "./autoscaling/replay.js";
-import { type Difference, type Differences, formatDifference } from "./decisions/differences.js";
-import { readObject, recordingOf, UnreadableRecording } from "./decisions/recording.js";
-import { replayOwn, replayStepwise } from "./decisions/replay.js";
-import { deviceRecordingOf } from "./devices/recording.js";
-import { replayDevices } from "./devices/replay.js";
-import { checkKnownMisses, KNOWN_MISSES_FLAG, KNOWN_MISSES_HELP, type Misses } from "./known-misses.js";
-import { kueueRecordingOf, replayKueue } from "./kueue/replay.js";
-import { RUNNING_SCHEDULER, runningRecordingOf } from "./running-scheduler/recording.js";
-import { replayRunning } from "./running-scheduler/replay.js";
+import { EXIT } from "../../src/app/cli/exit.ts";
+import { counted, tableLines } from "../../src/base/text-table.ts";
+import { AUTOSCALERS, autoscalingReplayOf } from "./autoscaling/replay.ts";
+import { type Difference, type Differences, formatDifference } from "./decisions/differences.ts";
+import { readObject, recordingOf, UnreadableRecording } from "./decisions/recording.ts";
+import { replayOwn, replayStepwise } from "./decisions/replay.ts";
+import { deviceRecordingOf } from "./devices/recording.ts";
+import { replayDevices } from "./devices/replay.ts";
+import { checkKnownMisses, KNOWN_MISSES_FLAG, KNOWN_MISSES_HELP, type Misses } from "./known-misses.ts";
+import { kueueRecordingOf, replayKueue } from "./kueue/replay.ts";
+import { RUNNING_SCHEDULER, runningRecordingOf } from "./running-scheduler/recording.ts";
+import { replayRunning } from "./running-scheduler/replay.ts";
 
 const REFERENCE_SCAN = "--reference-scan";
 

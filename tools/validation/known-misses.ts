@@ -5,8 +5,8 @@
  */
 import { readFileSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
-import { EXIT } from "../../src/app/cli/exit.js";
-import { packageFile } from "../../src/base/package-files.js";
+import { EXIT } from "../../src/app/cli/exit.ts";
+import { packageFile } from "../../src/base/package-files.ts";
 
 export const KNOWN_MISSES_FLAG = "--known-misses";
 export const KNOWN_MISSES_HELP = "fail only if the misses differ from tools/recordings/known-misses.json";

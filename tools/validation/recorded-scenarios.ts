@@ -1,13 +1,13 @@
 /** Reads recordings, NAME.json, that lie beside the scenarios which describe them, NAME.yaml. */
 import { existsSync, readFileSync } from "node:fs";
 import { z } from "zod";
-import { present } from "../../src/base/assert.js";
-import type { FileSource } from "../../src/kube/read/files.js";
-import { formatProblem } from "../../src/kube/read/problems.js";
-import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
-import { loadScenario } from "../../src/scenario/compile/compile.js";
-import { UnusableFile } from "./etcd/fields.js";
-import { filesIn } from "./json-files.js";
+import { present } from "../../src/base/assert.ts";
+import type { FileSource } from "../../src/kube/read/files.ts";
+import { formatProblem } from "../../src/kube/read/problems.ts";
+import { NO_FILES, withTexts } from "../../src/kube/read/texts.ts";
+import { loadScenario } from "../../src/scenario/compile/compile.ts";
+import { UnusableFile } from "./etcd/fields.ts";
+import { filesIn } from "./json-files.ts";
 
 export const SCENARIO_PATH = "scenario.yaml";
 

@@ -1,7 +1,7 @@
 /** Shows what a command is doing, with the time since it began. An empty text ends the display. */
 import { Worker } from "node:worker_threads";
-import { durationText } from "../../base/units/duration-text.js";
-import { SECOND } from "../../base/units/time.js";
+import { durationText } from "../../base/units/duration-text.ts";
+import { SECOND } from "../../base/units/time.ts";
 
 type Activity = (text: string) => void;
 

@@ -4,17 +4,17 @@
  */
 import { cpSync, mkdirSync, statSync, writeFileSync } from "node:fs";
 import { dirname, isAbsolute, join, resolve } from "node:path";
-import { valueAt } from "../../base/units/plain-data.js";
-import { CONFIG_NAMES } from "../../check/open-check.js";
-import { BadInput, type Warn } from "../../experiments/input/bad-input.js";
-import { isSystemError } from "../../experiments/results/system-errors.js";
-import { fileSource } from "../../kube/read/files.js";
-import { Problems } from "../../kube/read/problems.js";
-import { readYaml } from "../../kube/read/yaml-reader.js";
-import { remotesOf } from "../../repository/checkout.js";
-import { TemporaryFolder } from "../../repository/render/temporary-folder.js";
-import type { OpenBase } from "../experiments/check-base.js";
-import { exportCommit, isInside, mergeBase, workTreeOf } from "./git.js";
+import { valueAt } from "../../base/units/plain-data.ts";
+import { CONFIG_NAMES } from "../../check/open-check.ts";
+import { BadInput, type Warn } from "../../experiments/input/bad-input.ts";
+import { isSystemError } from "../../experiments/results/system-errors.ts";
+import { fileSource } from "../../kube/read/files.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { readYaml } from "../../kube/read/yaml-reader.ts";
+import { remotesOf } from "../../repository/checkout.ts";
+import { TemporaryFolder } from "../../repository/render/temporary-folder.ts";
+import type { OpenBase } from "../experiments/check-base.ts";
+import { exportCommit, isInside, mergeBase, workTreeOf } from "./git.ts";
 
 /** Throws `BadInput` if the paths cannot be compared with `ref`. */
 export function baseCommit(ref: string, paths: readonly string[], warn: Warn): OpenBase {

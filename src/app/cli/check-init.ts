@@ -1,22 +1,22 @@
 /** `seatrial check --init`: writes the guesses of a check into a seatrial.yaml, and says what to correct. */
 import { posix } from "node:path";
-import { counted } from "../../base/text-table.js";
-import { listText } from "../../base/words.js";
-import { SETTINGS_FILE } from "../../check/cluster.js";
-import { guessSettings } from "../../check/init/guess.js";
-import { type Guesses, settingsText } from "../../check/init/text.js";
-import { CONFIG_NAMES } from "../../check/open-check.js";
-import { projectName } from "../../experiments/import/names.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import { refuseToOverwrite, writeFiles } from "../../experiments/input/files.js";
-import { deliverSignals } from "../../experiments/runner/pool.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import { proseLines, proseWidth } from "../../report/terminal/wrap.js";
-import { normalised } from "../../repository/discovery/scan.js";
-import { withoutCheckResults } from "../experiments/check-folder.js";
-import type { Options } from "./commands/check.js";
-import { EXIT } from "./exit.js";
-import { commandFor, type Terminal, warningsTo } from "./terminal.js";
+import { counted } from "../../base/text-table.ts";
+import { listText } from "../../base/words.ts";
+import { SETTINGS_FILE } from "../../check/cluster.ts";
+import { guessSettings } from "../../check/init/guess.ts";
+import { type Guesses, settingsText } from "../../check/init/text.ts";
+import { CONFIG_NAMES } from "../../check/open-check.ts";
+import { projectName } from "../../experiments/import/names.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import { refuseToOverwrite, writeFiles } from "../../experiments/input/files.ts";
+import { deliverSignals } from "../../experiments/runner/pool.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import { proseLines, proseWidth } from "../../report/terminal/wrap.ts";
+import { normalised } from "../../repository/discovery/scan.ts";
+import { withoutCheckResults } from "../experiments/check-folder.ts";
+import type { Options } from "./commands/check.ts";
+import { EXIT } from "./exit.ts";
+import { commandFor, type Terminal, warningsTo } from "./terminal.ts";
 
 const NAMES_MAX = 5;
 

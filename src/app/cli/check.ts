@@ -1,23 +1,23 @@
 /** Runs a check, shows its progress, prints its result and chooses the exit code. */
 import { dirname, join } from "node:path";
-import { userFiles } from "../../experiments/input/files.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import { REPORT_FILE } from "../../report/report-file-name.js";
-import { checkLines, previewLines } from "../../report/terminal/check.js";
-import { editedLines } from "../../report/terminal/fixes.js";
-import { type Line, plainText } from "../../report/terminal/styles.js";
-import { type CheckExecution, type CheckManifestsOptions, checkManifests } from "../experiments/check.js";
-import { formatCheck } from "../experiments/check-folder.js";
-import { baseCommit } from "./base-commit.js";
-import { initWith } from "./check-init.js";
-import type { Options } from "./commands/check.js";
-import { EXIT } from "./exit.js";
-import { interruptible } from "./interrupt.js";
-import { openReport } from "./open-page.js";
-import { poolOf } from "./options.js";
-import { ProgressDisplay } from "./progress.js";
-import { type Terminal, warningsTo } from "./terminal.js";
-import { userTrialCache } from "./user-cache.js";
+import { userFiles } from "../../experiments/input/files.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import { REPORT_FILE } from "../../report/report-file-name.ts";
+import { checkLines, previewLines } from "../../report/terminal/check.ts";
+import { editedLines } from "../../report/terminal/fixes.ts";
+import { type Line, plainText } from "../../report/terminal/styles.ts";
+import { type CheckExecution, type CheckManifestsOptions, checkManifests } from "../experiments/check.ts";
+import { formatCheck } from "../experiments/check-folder.ts";
+import { baseCommit } from "./base-commit.ts";
+import { initWith } from "./check-init.ts";
+import type { Options } from "./commands/check.ts";
+import { EXIT } from "./exit.ts";
+import { interruptible } from "./interrupt.ts";
+import { openReport } from "./open-page.ts";
+import { poolOf } from "./options.ts";
+import { ProgressDisplay } from "./progress.ts";
+import { type Terminal, warningsTo } from "./terminal.ts";
+import { userTrialCache } from "./user-cache.ts";
 
 export function checkAndShow(
   paths: readonly string[],

@@ -1,6 +1,6 @@
 /** Decides whether output is coloured, and turns styles into ANSI escape sequences. */
-import { type Line, plainText, type Style } from "../../report/terminal/styles.js";
-import { printable } from "./terminal-text.js";
+import { type Line, plainText, type Style } from "../../report/terminal/styles.ts";
+import { printable } from "./terminal-text.ts";
 
 /** The parameters of the "select graphic rendition" sequence. */
 const STYLE_CODES: Readonly<Record<Style, string>> = {

@@ -1,27 +1,27 @@
 /** Formats the results of each kind of experiment as text or as JSON. */
 
-import { rankLayouts } from "../../assessment/choice/layouts/layout-ranking.js";
-import { WITH_JUDGEMENT } from "../../assessment/released-reasons.js";
-import { commandLine, withProgram } from "../../base/command-line.js";
-import { displayNamesIn, withDisplayNames } from "../../base/display-names.js";
-import { counted } from "../../base/text-table.js";
-import { withFormerNames } from "../../base/translation.js";
-import { SECOND } from "../../base/units/time.js";
-import { VERSION } from "../../base/version.js";
-import type { Execution } from "../../experiments/execution/execute.js";
-import { folderOfAllShards } from "../../experiments/execution/shard-folders.js";
-import { withoutRuns } from "../../experiments/statistics/summary.js";
-import { variantComparison } from "../../report/comparison/variants.js";
-import { releasedLayoutsTable, requestLatencyOf } from "../../report/layouts.js";
-import { SCENARIO_ANSWER } from "../../report/summary/released-summary.js";
-import { comparisonLines } from "../../report/terminal/comparison.js";
-import { etcdLines } from "../../report/terminal/etcd.js";
-import { layoutLines } from "../../report/terminal/layouts.js";
-import { reportLines } from "../../report/terminal/report.js";
-import type { Line } from "../../report/terminal/styles.js";
-import { tornadoExtras } from "../../report/terminal/tornado.js";
-import type { ExperimentDetails } from "../experiments/open.js";
-import type { Terminal } from "./terminal.js";
+import { rankLayouts } from "../../assessment/choice/layouts/layout-ranking.ts";
+import { WITH_JUDGEMENT } from "../../assessment/released-reasons.ts";
+import { commandLine, withProgram } from "../../base/command-line.ts";
+import { displayNamesIn, withDisplayNames } from "../../base/display-names.ts";
+import { counted } from "../../base/text-table.ts";
+import { withFormerNames } from "../../base/translation.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { VERSION } from "../../base/version.ts";
+import type { Execution } from "../../experiments/execution/execute.ts";
+import { folderOfAllShards } from "../../experiments/execution/shard-folders.ts";
+import { withoutRuns } from "../../experiments/statistics/summary.ts";
+import { variantComparison } from "../../report/comparison/variants.ts";
+import { releasedLayoutsTable, requestLatencyOf } from "../../report/layouts.ts";
+import { SCENARIO_ANSWER } from "../../report/summary/released-summary.ts";
+import { comparisonLines } from "../../report/terminal/comparison.ts";
+import { etcdLines } from "../../report/terminal/etcd.ts";
+import { layoutLines } from "../../report/terminal/layouts.ts";
+import { reportLines } from "../../report/terminal/report.ts";
+import type { Line } from "../../report/terminal/styles.ts";
+import { tornadoExtras } from "../../report/terminal/tornado.ts";
+import type { ExperimentDetails } from "../experiments/open.ts";
+import type { Terminal } from "./terminal.ts";
 
 export function resultLines(...input: Parameters<typeof linesOfKind>): Line[] {
   return withDisplayNames(input[0].head.displayNames, () => linesOfKind(...input));

@@ -4,23 +4,23 @@
  */
 
 import { join } from "node:path";
-import { type ExperimentEnd, experimentFails } from "../../assessment/exit-code.js";
-import { displayed, withDisplayNames } from "../../base/display-names.js";
-import { listText } from "../../base/words.js";
-import { type Execution, executeExperiment } from "../../experiments/execution/execute.js";
-import type { Experiment, MainRunListener, ResultSoFar } from "../../experiments/execution/kind.js";
-import { leftResultsText, RESUME_HINT } from "../../experiments/results/complete-results.js";
-import { REPORT_FILE } from "../../report/report-file-name.js";
-import type { ExperimentDetails } from "../experiments/open.js";
-import { EXIT } from "./exit.js";
-import { jsonDocument, resultLines } from "./experiment-output.js";
-import { reportFailures } from "./failed-runs.js";
-import { interruptible } from "./interrupt.js";
-import { openReport } from "./open-page.js";
-import { type ExecutionOptions, type OutputOptions, poolOf } from "./options.js";
-import { type ProgressDisplay, withProgress } from "./progress.js";
-import { quietPeriod } from "./quiet-period.js";
-import type { Terminal } from "./terminal.js";
+import { type ExperimentEnd, experimentFails } from "../../assessment/exit-code.ts";
+import { displayed, withDisplayNames } from "../../base/display-names.ts";
+import { listText } from "../../base/words.ts";
+import { type Execution, executeExperiment } from "../../experiments/execution/execute.ts";
+import type { Experiment, MainRunListener, ResultSoFar } from "../../experiments/execution/kind.ts";
+import { leftResultsText, RESUME_HINT } from "../../experiments/results/complete-results.ts";
+import { REPORT_FILE } from "../../report/report-file-name.ts";
+import type { ExperimentDetails } from "../experiments/open.ts";
+import { EXIT } from "./exit.ts";
+import { jsonDocument, resultLines } from "./experiment-output.ts";
+import { reportFailures } from "./failed-runs.ts";
+import { interruptible } from "./interrupt.ts";
+import { openReport } from "./open-page.ts";
+import { type ExecutionOptions, type OutputOptions, poolOf } from "./options.ts";
+import { type ProgressDisplay, withProgress } from "./progress.ts";
+import { quietPeriod } from "./quiet-period.ts";
+import type { Terminal } from "./terminal.ts";
 
 type RunSelection = Pick<ExecutionOptions, "shard"> & { readonly failure?: string };
 
@@ -46,7 +46,7 @@ async function runOpened(
   // the signal handlers, which could not interrupt a policy that loops for ever.
   const first = experiment.plan.simulation(0);
   if ("policies" in first && first.policies.some(({ file }) => file !== undefined))
-    await (await import("../../experiments/input/policy-trial.js")).stopOnPolicyError(first);
+    await (await import("../../experiments/input/policy-trial.ts")).stopOnPolicyError(first);
   const printEarly = (line: string): void =>
     terminal.err(withDisplayNames(experiment.head.displayNames, () => displayed(line)));
   return interruptible(async ({ signal }) => {

@@ -1,11 +1,11 @@
 /** Reports the runs that ended in an error. */
 
-import { withProgram } from "../../base/command-line.js";
-import { counted } from "../../base/text-table.js";
-import type { RunError } from "../../experiments/execution/kind.js";
-import { parseErrorText } from "../../experiments/runner/worker-messages.js";
-import type { Terminal } from "./terminal.js";
-import { REPEAT_LABEL } from "./terminal-text.js";
+import { withProgram } from "../../base/command-line.ts";
+import { counted } from "../../base/text-table.ts";
+import type { RunError } from "../../experiments/execution/kind.ts";
+import { parseErrorText } from "../../experiments/runner/worker-messages.ts";
+import type { Terminal } from "./terminal.ts";
+import { REPEAT_LABEL } from "./terminal-text.ts";
 
 /** Prints each distinct error once, with the command that repeats the first run that had it. */
 export function reportFailures(failed: readonly RunError[], terminal: Terminal): void {

@@ -1,15 +1,15 @@
 /** `seatrial compare --first-difference`: the first pod that two policies place differently, and why. */
 
-import { BadInput } from "../../experiments/input/bad-input.js";
-import { userFiles } from "../../experiments/input/files.js";
-import { openScenario } from "../../experiments/input/open-scenario.js";
-import { layoutFiles } from "../../experiments/input/shipped.js";
-import { compileWithFailures } from "../../outages/compile-failures.js";
-import { firstDivergence } from "../../outages/divergence.js";
-import { divergenceLines } from "../../report/terminal/divergence.js";
-import { EXIT } from "./exit.js";
-import type { RunOptions } from "./options.js";
-import type { Terminal } from "./terminal.js";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import { userFiles } from "../../experiments/input/files.ts";
+import { openScenario } from "../../experiments/input/open-scenario.ts";
+import { layoutFiles } from "../../experiments/input/shipped.ts";
+import { compileWithFailures } from "../../outages/compile-failures.ts";
+import { firstDivergence } from "../../outages/divergence.ts";
+import { divergenceLines } from "../../report/terminal/divergence.ts";
+import { EXIT } from "./exit.ts";
+import type { RunOptions } from "./options.ts";
+import type { Terminal } from "./terminal.ts";
 
 /** Compares the first two policies in one replication and returns the exit code. */
 export async function showDivergence(

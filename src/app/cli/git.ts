@@ -5,7 +5,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
-import { BadInput, type Warn } from "../../experiments/input/bad-input.js";
+import { BadInput, type Warn } from "../../experiments/input/bad-input.ts";
 
 const MODES = { link: "120000", submodule: "160000" };
 /** The files that are read at once, which bounds the memory for a large repository. */

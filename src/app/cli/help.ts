@@ -1,7 +1,7 @@
 /** Arranges the help: the headings of commands and options, and the program that its examples start. */
 
 import { Command, Help, type Option } from "commander";
-import { PROGRAM } from "../../base/command-line.js";
+import { PROGRAM } from "../../base/command-line.ts";
 
 type Groups = readonly (readonly [heading: string, names: readonly string[]])[];
 

@@ -1,6 +1,6 @@
 /** Handles Ctrl-C and SIGTERM. The first signal asks the work to stop, and the second ends the process. */
 import { createContext, Script } from "node:vm";
-import { deliverSignals, guardMainThread } from "../../experiments/runner/pool.js";
+import { deliverSignals, guardMainThread } from "../../experiments/runner/pool.ts";
 
 /** By convention, the exit code after a signal is 128 plus the signal's number. */
 const EXIT_CODES = { SIGINT: 130, SIGTERM: 143 } as const;

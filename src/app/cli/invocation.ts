@@ -5,9 +5,9 @@
 import { accessSync, constants, realpathSync, statSync } from "node:fs";
 import { basename, delimiter, isAbsolute, join, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
-import { PROGRAM } from "../../base/command-line.js";
-import { commandFile } from "../../base/package-files.js";
-import { quoted } from "../../base/shell-word.js";
+import { PROGRAM } from "../../base/command-line.ts";
+import { commandFile } from "../../base/package-files.ts";
+import { quoted } from "../../base/shell-word.ts";
 
 export interface Installation {
   /** The real path of the file that `bin` in package.json names. */

@@ -1,7 +1,7 @@
 /** Runs the user's own kubectl, so that its configuration, credentials and plugins apply unchanged. */
 import { spawn } from "node:child_process";
-import type { Kubectl } from "../../experiments/import/take-snapshot.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
+import type { Kubectl } from "../../experiments/import/take-snapshot.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
 
 /** `flags` are added to every call. No shell is involved, so their values stay plain text. */
 export function kubectlWith(flags: readonly string[]): Kubectl {

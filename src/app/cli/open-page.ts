@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { Terminal } from "./terminal.js";
+import type { Terminal } from "./terminal.ts";
 
 /** The command with which each platform opens a file in its default application. */
 const OPENERS: Readonly<Partial<Record<NodeJS.Platform, readonly string[]>>> = {

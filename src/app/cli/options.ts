@@ -2,24 +2,24 @@
 
 import { availableParallelism } from "node:os";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import type { MetricRef } from "../../base/metrics/ranking.js";
-import { ENCODING_EXPECTED, encodingNamed } from "../../base/units/encoding-names.js";
+import type { MetricRef } from "../../base/metrics/ranking.ts";
+import { ENCODING_EXPECTED, encodingNamed } from "../../base/units/encoding-names.ts";
 import {
   DURATION_EXPECTED,
   DURATION_LIMIT,
   isTooLong,
   type Micros,
   parseDuration,
-} from "../../base/units/time.js";
-import type { ExperimentInputOptions, ScenarioOptions } from "../../experiments/input/options.js";
-import type { PoolOptions } from "../../experiments/runner/pool.js";
-import { parseShard, type Shard } from "../../experiments/runner/runs.js";
+} from "../../base/units/time.ts";
+import type { ExperimentInputOptions, ScenarioOptions } from "../../experiments/input/options.ts";
+import type { PoolOptions } from "../../experiments/runner/pool.ts";
+import { parseShard, type Shard } from "../../experiments/runner/runs.ts";
 import {
   KUBERNETES_VERSION_EXPECTED,
   KUBERNETES_VERSIONS,
   parseKubernetesVersion,
-} from "../../kube/api/version.js";
-import type { NodePoolCount } from "../../scenario/compile/topology.js";
+} from "../../kube/api/version.ts";
+import type { NodePoolCount } from "../../scenario/compile/topology.ts";
 
 /** The same limit as that of `replications` in a file. */
 export const REPLICATIONS_MAX = 100_000;

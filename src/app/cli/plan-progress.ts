@@ -1,7 +1,7 @@
 /** Shows the runs of a plan. The batches of one search count as one step, so that the time left is that of the search. */
-import type { PlanHooks } from "../../capacity/plan-options.js";
-import { RunCounter } from "../../experiments/runner/run-counter.js";
-import type { ProgressDisplay } from "./progress.js";
+import type { PlanHooks } from "../../capacity/plan-options.ts";
+import { RunCounter } from "../../experiments/runner/run-counter.ts";
+import type { ProgressDisplay } from "./progress.ts";
 
 export function planProgress(display: Pick<ProgressDisplay, "begin" | "progressOf">): Partial<PlanHooks> {
   let search: RunCounter | undefined;

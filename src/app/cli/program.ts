@@ -1,18 +1,18 @@
 /** Assembles the commands, runs one, and maps its outcome to an exit code. */
 
 import { Command, CommanderError } from "commander";
-import { withProgram } from "../../base/command-line.js";
-import { PolicyRunError } from "../../base/policy-run-error.js";
-import { VERSION } from "../../base/version.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import { addFlagAliases } from "./aliases.js";
-import { COMMANDS } from "./command-table.js";
-import { COMPLETE_COMMAND, completions } from "./completion.js";
-import { EXIT } from "./exit.js";
-import { groupHelp, withExamplesFor } from "./help.js";
-import type { Terminal } from "./terminal.js";
-import { commandFor } from "./terminal.js";
-import { REPEAT_LABEL } from "./terminal-text.js";
+import { withProgram } from "../../base/command-line.ts";
+import { PolicyRunError } from "../../base/policy-run-error.ts";
+import { VERSION } from "../../base/version.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import { addFlagAliases } from "./aliases.ts";
+import { COMMANDS } from "./command-table.ts";
+import { COMPLETE_COMMAND, completions } from "./completion.ts";
+import { EXIT } from "./exit.ts";
+import { groupHelp, withExamplesFor } from "./help.ts";
+import type { Terminal } from "./terminal.ts";
+import { commandFor } from "./terminal.ts";
+import { REPEAT_LABEL } from "./terminal-text.ts";
 
 /** Performs a command and resolves to its exit code. */
 export type Work = (terminal: Terminal) => Promise<number>;

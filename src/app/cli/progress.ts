@@ -1,8 +1,8 @@
 /** The one display of a command's progress. The terminal adds the elapsed time, and repeats the text in a log. */
-import { counted } from "../../base/text-table.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { SECOND } from "../../base/units/time.js";
-import type { Terminal } from "./terminal.js";
+import { counted } from "../../base/text-table.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { SECOND } from "../../base/units/time.ts";
+import type { Terminal } from "./terminal.ts";
 
 interface Progress {
   readonly finished: number;

@@ -4,14 +4,14 @@
  */
 
 import { type Command, Option } from "commander";
-import { SIMULATION_LIMITS } from "../../kube/read/size-limits.js";
+import { SIMULATION_LIMITS } from "../../kube/read/size-limits.ts";
 import {
   addEncodingOption,
   clusterOption,
   collect,
   kubernetesVersionOption,
   wholeNumber,
-} from "./options.js";
+} from "./options.ts";
 
 export function addChangeOptions(command: Command): Command {
   return command

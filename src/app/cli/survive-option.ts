@@ -1,6 +1,6 @@
 import { InvalidArgumentError, Option } from "commander";
-import { SURVIVALS, type Survival } from "../../outages/survivals.js";
-import { storedValue } from "../../scenario/spellings.js";
+import { SURVIVALS, type Survival } from "../../outages/survivals.ts";
+import { storedValue } from "../../scenario/spellings.ts";
 
 export function surviveOption(purpose: string): Option {
   return new Option("--survive <loss...>", `${purpose}; anyZone and anyRegion mean anyCentre and anySite`)

@@ -1,7 +1,7 @@
 /** Prepares text for a terminal. */
 
-import { widthOf } from "../../base/text-width.js";
-import { wrapped } from "../../report/terminal/wrap.js";
+import { widthOf } from "../../base/text-width.ts";
+import { wrapped } from "../../report/terminal/wrap.ts";
 
 /** Control characters other than tab and line endings, and the characters that reorder or break displayed text. */
 const UNPRINTABLE = /(?![\t\n]|\r\n)[\p{Cc}\u2028\u2029\u202a-\u202e\u2066-\u2069]/gu;

@@ -2,13 +2,13 @@
  * The output of a command. Results go to standard output; progress, warnings and errors go to standard error.
  */
 
-import { commandLine, withProgram } from "../../base/command-line.js";
-import { cutToWidth } from "../../base/text-width.js";
-import type { Warn } from "../../experiments/input/bad-input.js";
-import type { Line } from "../../report/terminal/styles.js";
-import { logActivity, statusActivity } from "./activity.js";
-import { renderedLine, usesColour } from "./colour.js";
-import { fittedMessage, printable } from "./terminal-text.js";
+import { commandLine, withProgram } from "../../base/command-line.ts";
+import { cutToWidth } from "../../base/text-width.ts";
+import type { Warn } from "../../experiments/input/bad-input.ts";
+import type { Line } from "../../report/terminal/styles.ts";
+import { logActivity, statusActivity } from "./activity.ts";
+import { renderedLine, usesColour } from "./colour.ts";
+import { fittedMessage, printable } from "./terminal-text.ts";
 
 export interface Terminal {
   /** Writes lines to the standard output. */

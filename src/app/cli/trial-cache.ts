@@ -14,9 +14,9 @@ import { createHash, randomUUID } from "node:crypto";
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { deserialize, serialize } from "node:v8";
-import type { KnownResults } from "../../check/assess.js";
-import type { TrialResults } from "../../check/trials/types.js";
-import { unlessSystemError } from "../../experiments/results/system-errors.js";
+import type { KnownResults } from "../../check/assess.ts";
+import type { TrialResults } from "../../check/trials/types.ts";
+import { unlessSystemError } from "../../experiments/results/system-errors.ts";
 
 const SIZE_MAX_BYTES = 100 * 2 ** 20;
 /** Listing the folder is slow, so each eviction frees this fraction of the limit for the entries that follow. */

@@ -2,8 +2,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { isAbsolute, join, resolve } from "node:path";
-import { builtFile, packageFile } from "../../base/package-files.js";
-import { TrialCache } from "./trial-cache.js";
+import { builtFile, packageFile } from "../../base/package-files.ts";
+import { TrialCache } from "./trial-cache.ts";
 
 export const TRIALS_FOLDER = "trials";
 

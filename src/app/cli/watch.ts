@@ -1,20 +1,20 @@
 /** `seatrial check --watch`: repeats a check whenever its input changes. */
 import { statSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
-import { listText } from "../../base/words.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import { userFiles } from "../../experiments/input/files.js";
-import { RESERVED_PREFIX } from "../../experiments/results/write-together.js";
-import { attempt, type FileSource, realPathOf } from "../../kube/read/files.js";
-import { isInside } from "../../repository/render/repository-files.js";
-import { RESULTS_FOLDER } from "../experiments/check.js";
-import { resultPaths } from "../experiments/check-folder.js";
-import { checkWith } from "./check.js";
-import type { Options } from "./commands/check.js";
-import { interruptible } from "./interrupt.js";
-import { type Terminal, warningsTo } from "./terminal.js";
-import { cacheFolder, TRIALS_FOLDER } from "./user-cache.js";
-import { WatchedInputs } from "./watched-inputs.js";
+import { listText } from "../../base/words.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import { userFiles } from "../../experiments/input/files.ts";
+import { RESERVED_PREFIX } from "../../experiments/results/write-together.ts";
+import { attempt, type FileSource, realPathOf } from "../../kube/read/files.ts";
+import { isInside } from "../../repository/render/repository-files.ts";
+import { RESULTS_FOLDER } from "../experiments/check.ts";
+import { resultPaths } from "../experiments/check-folder.ts";
+import { checkWith } from "./check.ts";
+import type { Options } from "./commands/check.ts";
+import { interruptible } from "./interrupt.ts";
+import { type Terminal, warningsTo } from "./terminal.ts";
+import { cacheFolder, TRIALS_FOLDER } from "./user-cache.ts";
+import { WatchedInputs } from "./watched-inputs.ts";
 
 /** Runs until Ctrl-C or SIGTERM. A change abandons the check in progress, whose answer would be out of date. */
 export async function watchAndShow(

@@ -8,7 +8,7 @@
 import { readdirSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { attempt, type FileSource } from "../../kube/read/files.js";
+import { attempt, type FileSource } from "../../kube/read/files.ts";
 
 const POLL_INTERVAL_MIN_MS = 100;
 /** In a large repository, the pause between two polls is this many times as long as a poll. */

@@ -1,9 +1,9 @@
 /** The answer of `seatrial run` or `seatrial compare` for a program, without result files. */
-import { evaluateInMemory, type InMemoryOptions } from "../../experiments/execution/in-memory.js";
-import type { ExperimentEvaluation } from "../../experiments/execution/kind.js";
-import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
-import type { Headline } from "../../report/summary/types.js";
-import { type ExperimentDetails, type OpenExperimentOptions, openExperiment } from "./open.js";
+import { evaluateInMemory, type InMemoryOptions } from "../../experiments/execution/in-memory.ts";
+import type { ExperimentEvaluation } from "../../experiments/execution/kind.ts";
+import { keepingWorkers } from "../../experiments/runner/idle-workers.ts";
+import type { Headline } from "../../report/summary/types.ts";
+import { type ExperimentDetails, type OpenExperimentOptions, openExperiment } from "./open.ts";
 
 export interface AssessFilesOptions
   extends Omit<OpenExperimentOptions, "survive" | "drained" | "expectRuns">,

@@ -1,14 +1,14 @@
 /** Turns the base commit of a change into a baseline, by checking it. */
 
 import { isAbsolute, relative, resolve } from "node:path";
-import type { CheckReview } from "../../base/check/review.js";
-import { BadInput, type Warn } from "../../experiments/input/bad-input.js";
-import { userFiles } from "../../experiments/input/files.js";
-import { expandPaths } from "../../kube/read/files.js";
-import { Problems } from "../../kube/read/problems.js";
-import { baselineOf } from "../../migration/baseline.js";
-import type { Baseline } from "../../scenario/check/baseline.js";
-import type { CheckManifestsOptions } from "./check.js";
+import type { CheckReview } from "../../base/check/review.ts";
+import { BadInput, type Warn } from "../../experiments/input/bad-input.ts";
+import { userFiles } from "../../experiments/input/files.ts";
+import { expandPaths } from "../../kube/read/files.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { baselineOf } from "../../migration/baseline.ts";
+import type { Baseline } from "../../scenario/check/baseline.ts";
+import type { CheckManifestsOptions } from "./check.ts";
 
 export interface BaseFiles {
   readonly ref: string;

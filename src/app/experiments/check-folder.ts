@@ -4,24 +4,24 @@
  */
 import { existsSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
-import type { CheckReview } from "../../base/check/review.js";
-import { quoted } from "../../base/shell-word.js";
-import { VERSION } from "../../base/version.js";
-import { ORIGINAL_FILE } from "../../check/fixes/kustomize.js";
-import { BadInput, type Warn } from "../../experiments/input/bad-input.js";
-import type { Written } from "../../experiments/results/csv.js";
-import { checkClaim, makeFolder, withResultsFolder } from "../../experiments/results/results-folder.js";
-import { isSetAsideName } from "../../experiments/results/set-aside.js";
-import { isSystemError } from "../../experiments/results/system-errors.js";
-import { isRelativeName } from "../../experiments/results/unrecorded-results.js";
-import { type FileSource, fileSource, realPathOf } from "../../kube/read/files.js";
-import type { TextFile } from "../../kube/read/texts.js";
-import { checkJunit } from "../../report/check/junit.js";
-import { checkMarkdown } from "../../report/check/markdown.js";
-import { checkSarif } from "../../report/check/sarif.js";
-import { checkReport } from "../../report/data/check.js";
-import { REPORT_FILE } from "../../report/report-file-name.js";
-import { reportFile } from "./report-page.js";
+import type { CheckReview } from "../../base/check/review.ts";
+import { quoted } from "../../base/shell-word.ts";
+import { VERSION } from "../../base/version.ts";
+import { ORIGINAL_FILE } from "../../check/fixes/kustomize.ts";
+import { BadInput, type Warn } from "../../experiments/input/bad-input.ts";
+import type { Written } from "../../experiments/results/csv.ts";
+import { checkClaim, makeFolder, withResultsFolder } from "../../experiments/results/results-folder.ts";
+import { isSetAsideName } from "../../experiments/results/set-aside.ts";
+import { isSystemError } from "../../experiments/results/system-errors.ts";
+import { isRelativeName } from "../../experiments/results/unrecorded-results.ts";
+import { type FileSource, fileSource, realPathOf } from "../../kube/read/files.ts";
+import type { TextFile } from "../../kube/read/texts.ts";
+import { checkJunit } from "../../report/check/junit.ts";
+import { checkMarkdown } from "../../report/check/markdown.ts";
+import { checkSarif } from "../../report/check/sarif.ts";
+import { checkReport } from "../../report/data/check.ts";
+import { REPORT_FILE } from "../../report/report-file-name.ts";
+import { reportFile } from "./report-page.ts";
 
 /** The file that holds each format in the results folder. */
 const CHECK_FILES = {

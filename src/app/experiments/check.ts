@@ -1,35 +1,35 @@
 /** `seatrial check` from the user's paths to its results folder. */
 
-import type { CheckResult, Finding } from "../../base/check/result.js";
-import { type CheckReview, type FailOn, productionOf } from "../../base/check/review.js";
-import { annotatedAcceptances } from "../../check/annotations.js";
-import type { CheckConfig } from "../../check/config.js";
-import { baselinesFor, newlyRendered, withFormerEnvironments } from "../../check/environment-baselines.js";
-import { fixEnvironments } from "../../check/environment-fixes.js";
-import { checkEnvironments, type EnvironmentsOptions } from "../../check/environments.js";
-import { diffText } from "../../check/fixes/diff.js";
-import { planEdits, plannedFiles, writeEdits } from "../../check/fixes/edited-files.js";
-import { isApplied } from "../../check/fixes/find.js";
-import { refuseUnlisted } from "../../check/lost.js";
-import { mergeEnvironments } from "../../check/merge-environments.js";
-import { type CheckFileOptions, openCheckFiles } from "../../check/open-check.js";
-import { type OpenOptions, openEnvironments, type SourceOptions } from "../../check/open-environments.js";
-import { accepts, reviewCheck, staleImportance, unusedEntries } from "../../check/review.js";
-import type { RepeatedTrials } from "../../check/types.js";
-import { projectName } from "../../experiments/import/names.js";
-import { BadInput, type Warn } from "../../experiments/input/bad-input.js";
-import { userFiles } from "../../experiments/input/files.js";
-import { deliverSignals, type PoolOptions } from "../../experiments/runner/pool.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import type { EditedTexts } from "../../repository/types.js";
-import { checkBase, type OpenBase } from "./check-base.js";
+import type { CheckResult, Finding } from "../../base/check/result.ts";
+import { type CheckReview, type FailOn, productionOf } from "../../base/check/review.ts";
+import { annotatedAcceptances } from "../../check/annotations.ts";
+import type { CheckConfig } from "../../check/config.ts";
+import { baselinesFor, newlyRendered, withFormerEnvironments } from "../../check/environment-baselines.ts";
+import { fixEnvironments } from "../../check/environment-fixes.ts";
+import { checkEnvironments, type EnvironmentsOptions } from "../../check/environments.ts";
+import { diffText } from "../../check/fixes/diff.ts";
+import { planEdits, plannedFiles, writeEdits } from "../../check/fixes/edited-files.ts";
+import { isApplied } from "../../check/fixes/find.ts";
+import { refuseUnlisted } from "../../check/lost.ts";
+import { mergeEnvironments } from "../../check/merge-environments.ts";
+import { type CheckFileOptions, openCheckFiles } from "../../check/open-check.ts";
+import { type OpenOptions, openEnvironments, type SourceOptions } from "../../check/open-environments.ts";
+import { accepts, reviewCheck, staleImportance, unusedEntries } from "../../check/review.ts";
+import type { RepeatedTrials } from "../../check/types.ts";
+import { projectName } from "../../experiments/import/names.ts";
+import { BadInput, type Warn } from "../../experiments/input/bad-input.ts";
+import { userFiles } from "../../experiments/input/files.ts";
+import { deliverSignals, type PoolOptions } from "../../experiments/runner/pool.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import type { EditedTexts } from "../../repository/types.ts";
+import { checkBase, type OpenBase } from "./check-base.ts";
 import {
   type CheckFolderOptions,
   prepareCheckFolder,
   type SavedCheck,
   withoutCheckResults,
   writeCheckFolder,
-} from "./check-folder.js";
+} from "./check-folder.ts";
 
 export const RESULTS_FOLDER = "results/check";
 

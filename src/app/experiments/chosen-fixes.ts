@@ -1,15 +1,15 @@
 /** Assesses the part of a solution that a user has chosen. It gets the trials with which the search has confirmed the whole. */
 
-import type { AssessedScenario } from "../../assessment/assessed-scenario.js";
-import type { ChallengeRecord } from "../../assessment/challenge/challenge.js";
-import { ScenarioTrials } from "../../assessment/fixes/scenario-trials.js";
-import { ALL_OWN_RUNS, type FixTrial, FULL_ASSESSMENT, TrialLog } from "../../assessment/fixes/trials.js";
-import type { BlockedOperation } from "../../base/operations.js";
-import type { FollowUpOptions } from "../../experiments/execution/kind.js";
-import { monthlyRise } from "../../remedies/improvements/cost.js";
-import type { Solution } from "../../remedies/improvements/types.js";
-import { chosenChanges, type ListedChanges, wholePatchOf } from "./listed-changes.js";
-import { outcomeOf } from "./solution.js";
+import type { AssessedScenario } from "../../assessment/assessed-scenario.ts";
+import type { ChallengeRecord } from "../../assessment/challenge/challenge.ts";
+import { ScenarioTrials } from "../../assessment/fixes/scenario-trials.ts";
+import { ALL_OWN_RUNS, type FixTrial, FULL_ASSESSMENT, TrialLog } from "../../assessment/fixes/trials.ts";
+import type { BlockedOperation } from "../../base/operations.ts";
+import type { FollowUpOptions } from "../../experiments/execution/kind.ts";
+import { monthlyRise } from "../../remedies/improvements/cost.ts";
+import type { Solution } from "../../remedies/improvements/types.ts";
+import { chosenChanges, type ListedChanges, wholePatchOf } from "./listed-changes.ts";
+import { outcomeOf } from "./solution.ts";
 
 export type ChosenFixes =
   | ({ readonly kind: "assessed"; readonly patch: string } & Pick<

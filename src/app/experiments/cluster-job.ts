@@ -1,14 +1,14 @@
 /** Describes an experiment as a batch job that runs its shards on many machines and merges them. */
 
-import { parseQuantity } from "../../base/units/quantity.js";
-import { kubernetesJob } from "../../experiments/execution/job/kubernetes.js";
-import type { ClusterJobOptions } from "../../experiments/execution/job/options.js";
-import { refuseLargeInputs } from "../../experiments/execution/job/packed-inputs.js";
-import { slurmScript } from "../../experiments/execution/job/slurm.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import { readTextsOf } from "./job-copies.js";
-import { withoutRendering } from "./job-inputs.js";
-import { openExperiment } from "./open.js";
+import { parseQuantity } from "../../base/units/quantity.ts";
+import { kubernetesJob } from "../../experiments/execution/job/kubernetes.ts";
+import type { ClusterJobOptions } from "../../experiments/execution/job/options.ts";
+import { refuseLargeInputs } from "../../experiments/execution/job/packed-inputs.ts";
+import { slurmScript } from "../../experiments/execution/job/slurm.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import { readTextsOf } from "./job-copies.ts";
+import { withoutRendering } from "./job-inputs.ts";
+import { openExperiment } from "./open.ts";
 
 export type { ClusterJobOptions };
 

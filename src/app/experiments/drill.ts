@@ -1,35 +1,35 @@
 /** Writes the sheet of a drill, or compares a drill with its scenario. Neither contacts a cluster. */
 
 import { join, relative, resolve } from "node:path";
-import { statusOf } from "../../assessment/label.js";
-import { commandLine } from "../../base/command-line.js";
-import { type DisplayNames, displayNamesIn } from "../../base/display-names.js";
-import { quoted } from "../../base/shell-word.js";
-import { VERSION } from "../../base/version.js";
-import type { Calibration } from "../../drill/calibrate.js";
-import { CALIBRATED_FILE, calibratedText } from "../../drill/calibrated-file.js";
-import { evaluateDrill } from "../../drill/evaluate.js";
-import { type PredictOptions, predict } from "../../drill/predict.js";
-import { openRecords, type RecordOptions } from "../../drill/records.js";
-import type { DrillComparison } from "../../drill/types.js";
-import { BadInput, type Warn } from "../../experiments/input/bad-input.js";
-import { type TextFile, withUnwritten } from "../../experiments/input/files.js";
-import { compileAndValidate, openScenario, resultsFolder } from "../../experiments/input/open-scenario.js";
-import { inputsHash, inputsOfScenario } from "../../experiments/input/provenance.js";
-import type { Table } from "../../experiments/results/columns.js";
-import { csvChunks } from "../../experiments/results/csv.js";
-import { withDisplayColumn } from "../../experiments/results/display-column.js";
-import { FileRecord } from "../../experiments/results/file-record.js";
+import { statusOf } from "../../assessment/label.ts";
+import { commandLine } from "../../base/command-line.ts";
+import { type DisplayNames, displayNamesIn } from "../../base/display-names.ts";
+import { quoted } from "../../base/shell-word.ts";
+import { VERSION } from "../../base/version.ts";
+import type { Calibration } from "../../drill/calibrate.ts";
+import { CALIBRATED_FILE, calibratedText } from "../../drill/calibrated-file.ts";
+import { evaluateDrill } from "../../drill/evaluate.ts";
+import { type PredictOptions, predict } from "../../drill/predict.ts";
+import { openRecords, type RecordOptions } from "../../drill/records.ts";
+import type { DrillComparison } from "../../drill/types.ts";
+import { BadInput, type Warn } from "../../experiments/input/bad-input.ts";
+import { type TextFile, withUnwritten } from "../../experiments/input/files.ts";
+import { compileAndValidate, openScenario, resultsFolder } from "../../experiments/input/open-scenario.ts";
+import { inputsHash, inputsOfScenario } from "../../experiments/input/provenance.ts";
+import type { Table } from "../../experiments/results/columns.ts";
+import { csvChunks } from "../../experiments/results/csv.ts";
+import { withDisplayColumn } from "../../experiments/results/display-column.ts";
+import { FileRecord } from "../../experiments/results/file-record.ts";
 import {
   type Claim,
   checkClaim,
   collisionLine,
   makeFolder,
   withResultsFolder,
-} from "../../experiments/results/results-folder.js";
-import { realPathOf, withSlashes } from "../../kube/read/files.js";
-import { formatProblem } from "../../kube/read/problems.js";
-import { chooseExercise, sequenceOf } from "../../outages/exercises.js";
+} from "../../experiments/results/results-folder.ts";
+import { realPathOf, withSlashes } from "../../kube/read/files.ts";
+import { formatProblem } from "../../kube/read/problems.ts";
+import { chooseExercise, sequenceOf } from "../../outages/exercises.ts";
 import {
   coarseWarnings,
   STAGES_FILE,
@@ -37,13 +37,13 @@ import {
   unexplainedTexts,
   unreproducedTexts,
   verdictSentences,
-} from "../../report/drill/comparison.js";
-import { RECORD_PAGE, recordHtml } from "../../report/drill/record-html.js";
-import { SHEET_FILE, type Sheet, sheetOf, sheetTable } from "../../report/drill/sheet.js";
-import { SHEET_PAGE, sheetHtml } from "../../report/drill/sheet-html.js";
-import { htmlWithDisplayNames } from "../../report/report-html.js";
-import { verdictOf } from "../../report/summary/prose.js";
-import type { Headline } from "../../report/summary/types.js";
+} from "../../report/drill/comparison.ts";
+import { RECORD_PAGE, recordHtml } from "../../report/drill/record-html.ts";
+import { SHEET_FILE, type Sheet, sheetOf, sheetTable } from "../../report/drill/sheet.ts";
+import { SHEET_PAGE, sheetHtml } from "../../report/drill/sheet-html.ts";
+import { htmlWithDisplayNames } from "../../report/report-html.ts";
+import { verdictOf } from "../../report/summary/prose.ts";
+import type { Headline } from "../../report/summary/types.ts";
 
 export interface DrillOptions extends RecordOptions, PredictOptions {
   readonly seed?: string;

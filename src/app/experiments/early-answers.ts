@@ -1,12 +1,12 @@
 /** Words what the assessment of one policy knows before its end, for the command that waits for it. */
 
-import type { AssessOptions } from "../../assessment/assessed-scenario.js";
-import { watchOwnRuns } from "../../assessment/run-watch.js";
-import type { CompactRun } from "../../base/metrics/replication.js";
-import type { FollowUpOptions, MainRunListener } from "../../experiments/execution/kind.js";
-import type { Version } from "../../experiments/input/derived-scenario.js";
-import type { ExperimentInputOptions } from "../../experiments/input/options.js";
-import { certainFailSentence, failureRowText } from "../../report/early-text.js";
+import type { AssessOptions } from "../../assessment/assessed-scenario.ts";
+import { watchOwnRuns } from "../../assessment/run-watch.ts";
+import type { CompactRun } from "../../base/metrics/replication.ts";
+import type { FollowUpOptions, MainRunListener } from "../../experiments/execution/kind.ts";
+import type { Version } from "../../experiments/input/derived-scenario.ts";
+import type { ExperimentInputOptions } from "../../experiments/input/options.ts";
+import { certainFailSentence, failureRowText } from "../../report/early-text.ts";
 
 export function watchRuns(version: Version, listener: MainRunListener): { runEnded(run: CompactRun): void } {
   const runEnded = watchOwnRuns(version, {

@@ -3,47 +3,47 @@
  * are no scheduling policies to compare.
  */
 
-import { judgeEtcdStudy } from "../../assessment/choice/variants/judge-study.js";
-import { etcdChoice } from "../../assessment/choice/variants/variant-choice.js";
-import { present } from "../../base/assert.js";
-import { commandLine } from "../../base/command-line.js";
-import { formatDuration, type Micros } from "../../base/units/time.js";
-import { VERSION } from "../../base/version.js";
-import type { EtcdStudyModel } from "../../etcd/standalone/model.js";
-import type { EtcdReplication } from "../../etcd/standalone/results.js";
-import type { Experiment, ExperimentKind } from "../../experiments/execution/kind.js";
-import { type EtcdStudyOptions, openEtcdStudy } from "../../experiments/input/open-etcd-study.js";
-import type { Table } from "../../experiments/results/columns.js";
+import { judgeEtcdStudy } from "../../assessment/choice/variants/judge-study.ts";
+import { etcdChoice } from "../../assessment/choice/variants/variant-choice.ts";
+import { present } from "../../base/assert.ts";
+import { commandLine } from "../../base/command-line.ts";
+import { formatDuration, type Micros } from "../../base/units/time.ts";
+import { VERSION } from "../../base/version.ts";
+import type { EtcdStudyModel } from "../../etcd/standalone/model.ts";
+import type { EtcdReplication } from "../../etcd/standalone/results.ts";
+import type { Experiment, ExperimentKind } from "../../experiments/execution/kind.ts";
+import { type EtcdStudyOptions, openEtcdStudy } from "../../experiments/input/open-etcd-study.ts";
+import type { Table } from "../../experiments/results/columns.ts";
 import {
   DIFFERENCES_FILE,
   differencesCsv,
   rankedDifferences,
   tiedDifferences,
-} from "../../experiments/results/differences.js";
-import type { EtcdExperimentResult, EtcdJob } from "../../experiments/results/etcd-result.js";
-import { ETCD_TABLES, writeEtcdResult } from "../../experiments/results/etcd-tables.js";
-import { OBJECTIVES_FILE } from "../../experiments/results/objective-table.js";
+} from "../../experiments/results/differences.ts";
+import type { EtcdExperimentResult, EtcdJob } from "../../experiments/results/etcd-result.ts";
+import { ETCD_TABLES, writeEtcdResult } from "../../experiments/results/etcd-tables.ts";
+import { OBJECTIVES_FILE } from "../../experiments/results/objective-table.ts";
 import {
   etcdRankedName,
   etcdRankings,
   etcdRival,
   unmeasuredWarnings,
-} from "../../experiments/results/rankings.js";
-import { evaluateObjectives } from "../../experiments/runner/objectives.js";
-import type { JobOutcome, PoolOptions } from "../../experiments/runner/pool.js";
-import { type RunPlan, runPlan } from "../../experiments/runner/runner.js";
-import { type RunOutcome, resultsOf } from "../../experiments/runner/runs.js";
-import { summarise } from "../../experiments/statistics/summary.js";
-import { formatProblem } from "../../kube/read/problems.js";
-import { etcdReport } from "../../report/data/etcd.js";
-import { DIAGNOSES_FILE, diagnosesCsv } from "../../report/diagnoses-csv.js";
-import { etcdCauses } from "../../report/etcd-causes.js";
-import type { EtcdDetails } from "../../report/experiment-details.js";
-import { REPORT_FILE } from "../../report/report-file-name.js";
-import { explainStates } from "../../report/states.js";
-import { studyAnswer } from "../../report/summary/variants.js";
-import type { Objective } from "../../scenario/objectives.js";
-import { reportFile } from "./report-page.js";
+} from "../../experiments/results/rankings.ts";
+import { evaluateObjectives } from "../../experiments/runner/objectives.ts";
+import type { JobOutcome, PoolOptions } from "../../experiments/runner/pool.ts";
+import { type RunPlan, runPlan } from "../../experiments/runner/runner.ts";
+import { type RunOutcome, resultsOf } from "../../experiments/runner/runs.ts";
+import { summarise } from "../../experiments/statistics/summary.ts";
+import { formatProblem } from "../../kube/read/problems.ts";
+import { etcdReport } from "../../report/data/etcd.ts";
+import { DIAGNOSES_FILE, diagnosesCsv } from "../../report/diagnoses-csv.ts";
+import { etcdCauses } from "../../report/etcd-causes.ts";
+import type { EtcdDetails } from "../../report/experiment-details.ts";
+import { REPORT_FILE } from "../../report/report-file-name.ts";
+import { explainStates } from "../../report/states.ts";
+import { studyAnswer } from "../../report/summary/variants.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import { reportFile } from "./report-page.ts";
 
 export interface EtcdExperimentOptions extends PoolOptions {
   readonly onProgress?: (progress: { readonly finished: number; readonly total: number }) => void;

@@ -1,11 +1,11 @@
 /** Writes the fixes of `--try-fixes`, or the patch of a plan, into a results folder. */
 
-import { FIX_FILES, FIX_NOTICE, FIXED_FILE, PATCH_FILE } from "../../experiments/results/fix-file-names.js";
-import { portableText } from "../../experiments/results/portable-scenario.js";
-import type { ResultFile, ResultsFolder } from "../../experiments/results/results-folder.js";
-import { unlessSystemError } from "../../experiments/results/system-errors.js";
-import type { FixFiles, FixPatch } from "../../remedies/patch/fix-files.js";
-import { type PatchNotes, patchComment } from "../../report/patch-notes.js";
+import { FIX_FILES, FIX_NOTICE, FIXED_FILE, PATCH_FILE } from "../../experiments/results/fix-file-names.ts";
+import { portableText } from "../../experiments/results/portable-scenario.ts";
+import type { ResultFile, ResultsFolder } from "../../experiments/results/results-folder.ts";
+import { unlessSystemError } from "../../experiments/results/system-errors.ts";
+import type { FixFiles, FixPatch } from "../../remedies/patch/fix-files.ts";
+import { type PatchNotes, patchComment } from "../../report/patch-notes.ts";
 
 /** The files of an earlier result are set aside if this one lacks them. */
 export function fixResultFiles(

@@ -1,8 +1,8 @@
 /** Refuses a follow-up that does not fit the scenario or the other options. */
-import type { ScenarioModel } from "../../cluster/model/model.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import type { ExperimentInputOptions } from "../../experiments/input/options.js";
-import type { Objective } from "../../scenario/objectives.js";
+import type { ScenarioModel } from "../../cluster/model/model.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import type { ExperimentInputOptions } from "../../experiments/input/options.ts";
+import type { Objective } from "../../scenario/objectives.ts";
 
 export function checkFollowUp(
   flag: string,

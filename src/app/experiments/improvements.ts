@@ -3,30 +3,30 @@
  * what is recommended, are decided in assessment/fixes/recommendation.ts.
  */
 
-import type { AssessedScenario } from "../../assessment/assessed-scenario.js";
-import type { ChallengeRecord } from "../../assessment/challenge/challenge.js";
-import { unlessStopped } from "../../assessment/challenge/errors.js";
-import { comparedAs } from "../../assessment/fixes/alike-failures.js";
-import { improvementOf, textsOf } from "../../assessment/fixes/improvement.js";
-import { missedIn } from "../../assessment/fixes/measured-values.js";
-import { goalFor, recommend } from "../../assessment/fixes/recommendation.js";
-import { type ScenarioEvidence, ScenarioTrials } from "../../assessment/fixes/scenario-trials.js";
-import { searchFixes } from "../../assessment/fixes/search.js";
-import type { EvaluateFix } from "../../assessment/fixes/trials.js";
-import { measureWorkByHand } from "../../assessment/fixes/work-by-hand.js";
-import type { VersionResults } from "../../assessment/version-results.js";
-import type { FollowUpOptions } from "../../experiments/execution/kind.js";
-import { markedAsIncomplete } from "../../experiments/input/incomplete-copies.js";
-import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
-import { ChangeSet } from "../../remedies/fixes/change-set.js";
-import { EditedFiles } from "../../remedies/fixes/files.js";
-import type { Improvements } from "../../remedies/improvements/types.js";
-import { type FixFiles, fixFiles } from "../../remedies/patch/fix-files.js";
-import { sourcePatchOf } from "../../repository/fixes/scenario-writer.js";
-import { type ChooseFixes, fixChooser } from "./chosen-fixes.js";
-import { listedChanges, withShares } from "./listed-changes.js";
-import { otherChanges, rejectedChanges } from "./other-changes.js";
-import { solutionOf, unsafeAlternativeOf, withSolvedRisks } from "./solution.js";
+import type { AssessedScenario } from "../../assessment/assessed-scenario.ts";
+import type { ChallengeRecord } from "../../assessment/challenge/challenge.ts";
+import { unlessStopped } from "../../assessment/challenge/errors.ts";
+import { comparedAs } from "../../assessment/fixes/alike-failures.ts";
+import { improvementOf, textsOf } from "../../assessment/fixes/improvement.ts";
+import { missedIn } from "../../assessment/fixes/measured-values.ts";
+import { goalFor, recommend } from "../../assessment/fixes/recommendation.ts";
+import { type ScenarioEvidence, ScenarioTrials } from "../../assessment/fixes/scenario-trials.ts";
+import { searchFixes } from "../../assessment/fixes/search.ts";
+import type { EvaluateFix } from "../../assessment/fixes/trials.ts";
+import { measureWorkByHand } from "../../assessment/fixes/work-by-hand.ts";
+import type { VersionResults } from "../../assessment/version-results.ts";
+import type { FollowUpOptions } from "../../experiments/execution/kind.ts";
+import { markedAsIncomplete } from "../../experiments/input/incomplete-copies.ts";
+import { keepingWorkers } from "../../experiments/runner/idle-workers.ts";
+import { ChangeSet } from "../../remedies/fixes/change-set.ts";
+import { EditedFiles } from "../../remedies/fixes/files.ts";
+import type { Improvements } from "../../remedies/improvements/types.ts";
+import { type FixFiles, fixFiles } from "../../remedies/patch/fix-files.ts";
+import { sourcePatchOf } from "../../repository/fixes/scenario-writer.ts";
+import { type ChooseFixes, fixChooser } from "./chosen-fixes.ts";
+import { listedChanges, withShares } from "./listed-changes.ts";
+import { otherChanges, rejectedChanges } from "./other-changes.ts";
+import { solutionOf, unsafeAlternativeOf, withSolvedRisks } from "./solution.ts";
 
 export interface TriedFixes {
   readonly improvements: Improvements;

@@ -3,17 +3,17 @@
  * the job's image has no Helm, so the job gets one scenario with reduced copies of the rendered objects instead.
  */
 import { dirname, resolve } from "node:path";
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import type { ExperimentSource } from "../../experiments/execution/kind.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import { withUnwritten } from "../../experiments/input/files.js";
-import { comparableModel } from "../../experiments/input/incomplete-copies.js";
-import { compileAndValidate, openScenario } from "../../experiments/input/open-scenario.js";
-import { policyFiles } from "../../experiments/input/provenance.js";
-import { portableScenario } from "../../experiments/input/scenario-file.js";
-import { portableText } from "../../experiments/results/portable-scenario.js";
-import { topologyTermsOf } from "../../scenario/aliases.js";
-import { scenarioSchema } from "../../scenario/schema/scenario.js";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import type { ExperimentSource } from "../../experiments/execution/kind.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import { withUnwritten } from "../../experiments/input/files.ts";
+import { comparableModel } from "../../experiments/input/incomplete-copies.ts";
+import { compileAndValidate, openScenario } from "../../experiments/input/open-scenario.ts";
+import { policyFiles } from "../../experiments/input/provenance.ts";
+import { portableScenario } from "../../experiments/input/scenario-file.ts";
+import { portableText } from "../../experiments/results/portable-scenario.ts";
+import { topologyTermsOf } from "../../scenario/aliases.ts";
+import { scenarioSchema } from "../../scenario/schema/scenario.ts";
 
 /** Throws {@link BadInput} unless the copy is simulated like the original. */
 export async function withoutRendering({ command, opened }: ExperimentSource): Promise<ExperimentSource> {

@@ -3,21 +3,21 @@
  * across centres and sites.
  */
 
-import { isChosen } from "../../assessment/challenge/chosen-runs.js";
-import { missedIn } from "../../assessment/choice/layouts/layout-judgement.js";
-import { outcomeOf, shortfallOf } from "../../assessment/choice/layouts/layout-outcomes.js";
-import type { LayoutCell, LayoutsView } from "../../assessment/choice/layouts/layouts-view.js";
-import { type DisplayNames, displayNamesIn } from "../../base/display-names.js";
-import { SECOND } from "../../base/units/time.js";
-import { VERSION } from "../../base/version.js";
-import type { VariantVerdict } from "../../experiments/execution/kind.js";
-import type { Table, TableCell } from "../../experiments/results/columns.js";
-import { writeTables } from "../../experiments/results/csv.js";
-import { withDisplayColumn } from "../../experiments/results/display-column.js";
-import { OBJECTIVES_FILE, objectiveTables } from "../../experiments/results/objective-table.js";
-import type { ResultFile, ResultsFolder } from "../../experiments/results/results-folder.js";
-import { RECOVERY_COLUMNS, RECOVERY_FILE, recoveryCsvRows } from "../../outages/recovery-csv.js";
-import { latencyText, monthlyPriceOf, nodeCountOf, waterfallsOf } from "../../report/layouts.js";
+import { isChosen } from "../../assessment/challenge/chosen-runs.ts";
+import { missedIn } from "../../assessment/choice/layouts/layout-judgement.ts";
+import { outcomeOf, shortfallOf } from "../../assessment/choice/layouts/layout-outcomes.ts";
+import type { LayoutCell, LayoutsView } from "../../assessment/choice/layouts/layouts-view.ts";
+import { type DisplayNames, displayNamesIn } from "../../base/display-names.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { VERSION } from "../../base/version.ts";
+import type { VariantVerdict } from "../../experiments/execution/kind.ts";
+import type { Table, TableCell } from "../../experiments/results/columns.ts";
+import { writeTables } from "../../experiments/results/csv.ts";
+import { withDisplayColumn } from "../../experiments/results/display-column.ts";
+import { OBJECTIVES_FILE, objectiveTables } from "../../experiments/results/objective-table.ts";
+import type { ResultFile, ResultsFolder } from "../../experiments/results/results-folder.ts";
+import { RECOVERY_COLUMNS, RECOVERY_FILE, recoveryCsvRows } from "../../outages/recovery-csv.ts";
+import { latencyText, monthlyPriceOf, nodeCountOf, waterfallsOf } from "../../report/layouts.ts";
 
 /** The tables that every result has. */
 export const LAYOUT_TABLES = ["layouts.csv", RECOVERY_FILE, "waterfalls.csv", "latencies.csv"];

@@ -5,67 +5,67 @@
  */
 
 import { basename } from "node:path";
-import type { ChallengeRecord } from "../../assessment/challenge/challenge.js";
-import { reportedFindings } from "../../assessment/challenge/reported-risks.js";
-import { needsAssessment } from "../../assessment/challenge/scope.js";
-import { possibleWitnesses } from "../../assessment/challenge/witness-names.js";
-import { choose, chooseFrom } from "../../assessment/choice/choose.js";
+import type { ChallengeRecord } from "../../assessment/challenge/challenge.ts";
+import { reportedFindings } from "../../assessment/challenge/reported-risks.ts";
+import { needsAssessment } from "../../assessment/challenge/scope.ts";
+import { possibleWitnesses } from "../../assessment/challenge/witness-names.ts";
+import { choose, chooseFrom } from "../../assessment/choice/choose.ts";
 import {
   assessLayout,
   contendingLayouts,
   inOwnRuns,
-} from "../../assessment/choice/layouts/assess-layouts.js";
+} from "../../assessment/choice/layouts/assess-layouts.ts";
 import {
   type DescribedLayout,
   type EvaluatedLayout,
   evaluateLayout,
   type LayoutRuns,
   layoutVariantName,
-} from "../../assessment/choice/layouts/evaluate-layout.js";
-import { judgeLayoutComparison } from "../../assessment/choice/layouts/judge-comparison.js";
-import type { LayoutsView } from "../../assessment/choice/layouts/layouts-view.js";
-import { withWorstLosses } from "../../assessment/choice/layouts/worst-losses.js";
-import { missingChallenge, type Reason } from "../../assessment/judgement/reasons.js";
-import { SHARD_SETUP } from "../../assessment/released-reasons.js";
-import { present } from "../../base/assert.js";
-import { placeholderSentences } from "../../base/assumption.js";
-import { commandLine } from "../../base/command-line.js";
-import { type DisplayNames, displayNamesIn } from "../../base/display-names.js";
-import { NORMAL_OPERATION } from "../../base/failures/occurrence-names.js";
-import type { Problem } from "../../base/problem.js";
-import { type Former, withCurrentNames, withFormerNames } from "../../base/translation.js";
-import { VERSION } from "../../base/version.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import type { Model, ScenarioModel } from "../../cluster/model/model.js";
-import type { Experiment, ExperimentKind, FollowUpOptions } from "../../experiments/execution/kind.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import type { Version } from "../../experiments/input/derived-scenario.js";
-import { userFiles } from "../../experiments/input/files.js";
-import { type OpenedScenario, openScenario } from "../../experiments/input/open-scenario.js";
-import type { ExperimentInputOptions } from "../../experiments/input/options.js";
-import { inputsOfScenario, policyFiles } from "../../experiments/input/provenance.js";
-import { OBJECTIVES_FILE } from "../../experiments/results/objective-table.js";
-import { policyFileIfThrownIn } from "../../experiments/runner/experiment.js";
-import { objectiveContext } from "../../experiments/runner/objective-context.js";
-import type { RunPlan } from "../../experiments/runner/runner.js";
-import { planRuns, type RunOutcome, resultsOf } from "../../experiments/runner/runs.js";
-import type { SimulationOutputs } from "../../experiments/runner/task.js";
-import { distinctProblems, formatProblem } from "../../kube/read/problems.js";
-import { compileWithFailures } from "../../outages/compile-failures.js";
-import { trialFactsOf } from "../../outages/trial-facts.js";
-import { generatedNames } from "../../report/data/generated-names.js";
-import { layoutsReport } from "../../report/data/layouts.js";
-import type { LayoutsDetails } from "../../report/experiment-details.js";
-import { sketchOf } from "../../report/layout-sketch.js";
-import { REPORT_FILE } from "../../report/report-file-name.js";
-import { withLabel } from "../../report/summary/omissions.js";
-import { withUnmodelled } from "../../report/summary/unmodelled.js";
-import { layoutsAnswer } from "../../report/summary/variants.js";
-import { hasSeveralClusters } from "../../scenario/schema/clusters.js";
-import { LAYOUT_TABLES, writeLayoutResults } from "./layout-tables.js";
-import { PENDING, PendingParts } from "./pending.js";
-import { reportFile } from "./report-page.js";
-import { witnessFiles } from "./witness-files.js";
+} from "../../assessment/choice/layouts/evaluate-layout.ts";
+import { judgeLayoutComparison } from "../../assessment/choice/layouts/judge-comparison.ts";
+import type { LayoutsView } from "../../assessment/choice/layouts/layouts-view.ts";
+import { withWorstLosses } from "../../assessment/choice/layouts/worst-losses.ts";
+import { missingChallenge, type Reason } from "../../assessment/judgement/reasons.ts";
+import { SHARD_SETUP } from "../../assessment/released-reasons.ts";
+import { present } from "../../base/assert.ts";
+import { placeholderSentences } from "../../base/assumption.ts";
+import { commandLine } from "../../base/command-line.ts";
+import { type DisplayNames, displayNamesIn } from "../../base/display-names.ts";
+import { NORMAL_OPERATION } from "../../base/failures/occurrence-names.ts";
+import type { Problem } from "../../base/problem.ts";
+import { type Former, withCurrentNames, withFormerNames } from "../../base/translation.ts";
+import { VERSION } from "../../base/version.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import type { Model, ScenarioModel } from "../../cluster/model/model.ts";
+import type { Experiment, ExperimentKind, FollowUpOptions } from "../../experiments/execution/kind.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import type { Version } from "../../experiments/input/derived-scenario.ts";
+import { userFiles } from "../../experiments/input/files.ts";
+import { type OpenedScenario, openScenario } from "../../experiments/input/open-scenario.ts";
+import type { ExperimentInputOptions } from "../../experiments/input/options.ts";
+import { inputsOfScenario, policyFiles } from "../../experiments/input/provenance.ts";
+import { OBJECTIVES_FILE } from "../../experiments/results/objective-table.ts";
+import { policyFileIfThrownIn } from "../../experiments/runner/experiment.ts";
+import { objectiveContext } from "../../experiments/runner/objective-context.ts";
+import type { RunPlan } from "../../experiments/runner/runner.ts";
+import { planRuns, type RunOutcome, resultsOf } from "../../experiments/runner/runs.ts";
+import type { SimulationOutputs } from "../../experiments/runner/task.ts";
+import { distinctProblems, formatProblem } from "../../kube/read/problems.ts";
+import { compileWithFailures } from "../../outages/compile-failures.ts";
+import { trialFactsOf } from "../../outages/trial-facts.ts";
+import { generatedNames } from "../../report/data/generated-names.ts";
+import { layoutsReport } from "../../report/data/layouts.ts";
+import type { LayoutsDetails } from "../../report/experiment-details.ts";
+import { sketchOf } from "../../report/layout-sketch.ts";
+import { REPORT_FILE } from "../../report/report-file-name.ts";
+import { withLabel } from "../../report/summary/omissions.ts";
+import { withUnmodelled } from "../../report/summary/unmodelled.ts";
+import { layoutsAnswer } from "../../report/summary/variants.ts";
+import { hasSeveralClusters } from "../../scenario/schema/clusters.ts";
+import { LAYOUT_TABLES, writeLayoutResults } from "./layout-tables.ts";
+import { PENDING, PendingParts } from "./pending.ts";
+import { reportFile } from "./report-page.ts";
+import { witnessFiles } from "./witness-files.ts";
 
 interface Layout extends DescribedLayout {
   readonly policyFile: string | undefined;

@@ -8,16 +8,16 @@
  * costs €146 a month. If the next change makes the pool's nodes larger, that one has the surcharge for all three.
  */
 
-import { present } from "../../base/assert.js";
-import type { Model } from "../../cluster/model/model.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import type { ChangeSet, ShownChange } from "../../remedies/fixes/change-set.js";
-import { monthlyRise } from "../../remedies/improvements/cost.js";
-import type { SolutionChange } from "../../remedies/improvements/types.js";
-import { type FixPatch, fixPatch } from "../../remedies/patch/fix-files.js";
-import { withSameWork } from "../../remedies/patch/same-work.js";
-import { shownPatch } from "../../remedies/patch/unified-diff.js";
-import { asRendered, sourcePatchOf } from "../../repository/fixes/scenario-writer.js";
+import { present } from "../../base/assert.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import type { ChangeSet, ShownChange } from "../../remedies/fixes/change-set.ts";
+import { monthlyRise } from "../../remedies/improvements/cost.ts";
+import type { SolutionChange } from "../../remedies/improvements/types.ts";
+import { type FixPatch, fixPatch } from "../../remedies/patch/fix-files.ts";
+import { withSameWork } from "../../remedies/patch/same-work.ts";
+import { shownPatch } from "../../remedies/patch/unified-diff.ts";
+import { asRendered, sourcePatchOf } from "../../repository/fixes/scenario-writer.ts";
 
 export interface ListedChanges {
   readonly solution: ChangeSet;

@@ -1,23 +1,23 @@
 /** Simulates a scenario with a worse input in its other states, for the search for margins (assessment/margins/states.ts). */
 
-import type { AssessedScenario } from "../../assessment/assessed-scenario.js";
-import { statesToTry } from "../../assessment/challenge/scope.js";
-import { joinedFields, ScenarioReading } from "../../assessment/doubts/scenario-reading.js";
-import type { MarginSample } from "../../assessment/margins/samples.js";
-import { changesStates, type MarginStates, type SamplesInState } from "../../assessment/margins/states.js";
-import { scenarioWithWorseInput, type WorseInput } from "../../assessment/margins/worse-scenario.js";
-import { hasCronJobs } from "../../assessment/states/job-times.js";
-import { settledNodes } from "../../assessment/states/settled-nodes.js";
-import { stateFields } from "../../assessment/states/state-fields.js";
-import { present } from "../../base/assert.js";
-import type { StateName } from "../../base/metrics/cluster-state.js";
-import type { ScenarioModel } from "../../cluster/model/model.js";
-import type { FollowUpOptions } from "../../experiments/execution/kind.js";
-import { compileWith, withFields } from "../../experiments/input/derived-scenario.js";
-import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
-import type { ExperimentInputOptions } from "../../experiments/input/options.js";
-import { withDerivedScenario } from "../../scenario/scenario.js";
-import type { ScenarioFields } from "../../scenario/schema/scenario.js";
+import type { AssessedScenario } from "../../assessment/assessed-scenario.ts";
+import { statesToTry } from "../../assessment/challenge/scope.ts";
+import { joinedFields, ScenarioReading } from "../../assessment/doubts/scenario-reading.ts";
+import type { MarginSample } from "../../assessment/margins/samples.ts";
+import { changesStates, type MarginStates, type SamplesInState } from "../../assessment/margins/states.ts";
+import { scenarioWithWorseInput, type WorseInput } from "../../assessment/margins/worse-scenario.ts";
+import { hasCronJobs } from "../../assessment/states/job-times.ts";
+import { settledNodes } from "../../assessment/states/settled-nodes.ts";
+import { stateFields } from "../../assessment/states/state-fields.ts";
+import { present } from "../../base/assert.ts";
+import type { StateName } from "../../base/metrics/cluster-state.ts";
+import type { ScenarioModel } from "../../cluster/model/model.ts";
+import type { FollowUpOptions } from "../../experiments/execution/kind.ts";
+import { compileWith, withFields } from "../../experiments/input/derived-scenario.ts";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.ts";
+import type { ExperimentInputOptions } from "../../experiments/input/options.ts";
+import { withDerivedScenario } from "../../scenario/scenario.ts";
+import type { ScenarioFields } from "../../scenario/schema/scenario.ts";
 
 type Files = OpenedScenario<ExperimentInputOptions>;
 

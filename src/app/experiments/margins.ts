@@ -1,33 +1,33 @@
 /** Runs the search of `seatrial run --margins` after the scenario's own runs. */
 
-import type { AssessedScenario, AssessOptions } from "../../assessment/assessed-scenario.js";
-import type { ChallengeRecord } from "../../assessment/challenge/challenge.js";
-import { type ChosenRun, numberedRuns } from "../../assessment/challenge/chosen-runs.js";
-import { turnsOf } from "../../assessment/challenge/failure-runs.js";
-import { restTimesOf } from "../../assessment/challenge/trial-length.js";
-import type { SimulateWorseInput } from "../../assessment/margins/input-margin.js";
-import { type MarginSample, samplesOf } from "../../assessment/margins/samples.js";
-import { findMargins } from "../../assessment/margins/search.js";
-import type { Margins } from "../../assessment/margins/types.js";
-import { scenarioWithWorseInput, type WorseInput } from "../../assessment/margins/worse-scenario.js";
-import { present } from "../../base/assert.js";
-import type { CompactRun } from "../../base/metrics/replication.js";
-import type { Model, ScenarioModel } from "../../cluster/model/model.js";
-import { roundOf } from "../../cluster/under-policy.js";
-import type { FollowUpOptions } from "../../experiments/execution/kind.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import { compileWith, withFields } from "../../experiments/input/derived-scenario.js";
-import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
-import { concurrently } from "../../experiments/runner/concurrency.js";
-import { scenarioPlan } from "../../experiments/runner/experiment.js";
-import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
-import type { PoolOptions } from "../../experiments/runner/pool.js";
-import { RunCounter } from "../../experiments/runner/run-counter.js";
-import { type RunPlanOptions, runPlan } from "../../experiments/runner/runner.js";
-import { separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
-import { isOnLatency, type Objective } from "../../scenario/objectives.js";
-import { withDerivedScenario } from "../../scenario/scenario.js";
-import { canHaveStates, keyOf, type SimulateRuns, StateSimulator } from "./margin-states.js";
+import type { AssessedScenario, AssessOptions } from "../../assessment/assessed-scenario.ts";
+import type { ChallengeRecord } from "../../assessment/challenge/challenge.ts";
+import { type ChosenRun, numberedRuns } from "../../assessment/challenge/chosen-runs.ts";
+import { turnsOf } from "../../assessment/challenge/failure-runs.ts";
+import { restTimesOf } from "../../assessment/challenge/trial-length.ts";
+import type { SimulateWorseInput } from "../../assessment/margins/input-margin.ts";
+import { type MarginSample, samplesOf } from "../../assessment/margins/samples.ts";
+import { findMargins } from "../../assessment/margins/search.ts";
+import type { Margins } from "../../assessment/margins/types.ts";
+import { scenarioWithWorseInput, type WorseInput } from "../../assessment/margins/worse-scenario.ts";
+import { present } from "../../base/assert.ts";
+import type { CompactRun } from "../../base/metrics/replication.ts";
+import type { Model, ScenarioModel } from "../../cluster/model/model.ts";
+import { roundOf } from "../../cluster/under-policy.ts";
+import type { FollowUpOptions } from "../../experiments/execution/kind.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import { compileWith, withFields } from "../../experiments/input/derived-scenario.ts";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.ts";
+import { concurrently } from "../../experiments/runner/concurrency.ts";
+import { scenarioPlan } from "../../experiments/runner/experiment.ts";
+import { keepingWorkers } from "../../experiments/runner/idle-workers.ts";
+import type { PoolOptions } from "../../experiments/runner/pool.ts";
+import { RunCounter } from "../../experiments/runner/run-counter.ts";
+import { type RunPlanOptions, runPlan } from "../../experiments/runner/runner.ts";
+import { separateFailuresOf } from "../../experiments/statistics/failure-runs.ts";
+import { isOnLatency, type Objective } from "../../scenario/objectives.ts";
+import { withDerivedScenario } from "../../scenario/scenario.ts";
+import { canHaveStates, keyOf, type SimulateRuns, StateSimulator } from "./margin-states.ts";
 
 /** `outcomes` are the completed runs of the unchanged scenario, and without a `challenge` no other state is tried. */
 export async function marginsOf(

@@ -1,31 +1,31 @@
 /** Combines the shards of an experiment into the results that a single machine would have written. */
 
-import { VERSION } from "../../base/version.js";
+import { VERSION } from "../../base/version.ts";
 import {
   defaultFolder,
   type ExecuteOptions,
   type Execution,
   finishExperiment,
   resultFiles,
-} from "../../experiments/execution/execute.js";
-import { headDifferences } from "../../experiments/execution/head.js";
-import type { ExperimentHead, ExperimentKind } from "../../experiments/execution/kind.js";
+} from "../../experiments/execution/execute.ts";
+import { headDifferences } from "../../experiments/execution/head.ts";
+import type { ExperimentHead, ExperimentKind } from "../../experiments/execution/kind.ts";
 import {
   moveIntoSubFolder,
   shardFolders,
   unfinishedShard,
-} from "../../experiments/execution/shard-folders.js";
-import { finishedHead, readFinishedRuns } from "../../experiments/execution/shards.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import { makeFolder, withResultsFolder } from "../../experiments/results/results-folder.js";
-import { compareTableOrder, parseShard, type Shard } from "../../experiments/runner/runs.js";
-import { realPathOf } from "../../kube/read/files.js";
-import { migratedHead } from "../../migration/study-shard.js";
-import { ETCD_STUDY } from "./etcd.js";
-import { LAYOUTS } from "./layouts.js";
-import type { ExperimentDetails } from "./open.js";
-import { SCENARIO } from "./scenario.js";
-import { STUDY } from "./study.js";
+} from "../../experiments/execution/shard-folders.ts";
+import { finishedHead, readFinishedRuns } from "../../experiments/execution/shards.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import { makeFolder, withResultsFolder } from "../../experiments/results/results-folder.ts";
+import { compareTableOrder, parseShard, type Shard } from "../../experiments/runner/runs.ts";
+import { realPathOf } from "../../kube/read/files.ts";
+import { migratedHead } from "../../migration/study-shard.ts";
+import { ETCD_STUDY } from "./etcd.ts";
+import { LAYOUTS } from "./layouts.ts";
+import type { ExperimentDetails } from "./open.ts";
+import { SCENARIO } from "./scenario.ts";
+import { STUDY } from "./study.ts";
 
 const KINDS: Readonly<Record<ExperimentHead["kind"], ExperimentKind<ExperimentDetails>>> = {
   Scenario: SCENARIO,

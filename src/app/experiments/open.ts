@@ -1,15 +1,15 @@
 /** Chooses the kind of experiment for the user's files. A kind's module is loaded only if it is needed. */
 
-import type { Experiment } from "../../experiments/execution/kind.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import { kindOfFile } from "../../experiments/input/file-kind.js";
-import { userFiles } from "../../experiments/input/files.js";
-import type { ExperimentInputOptions } from "../../experiments/input/options.js";
-import { layoutFiles, scenarioFile } from "../../experiments/input/shipped.js";
-import type { ExpectRuns } from "../../experiments/runner/pool.js";
-import type { EtcdDetails, LayoutsDetails, StudyDetails } from "../../report/experiment-details.js";
-import type { ScenarioDetails } from "./scenario.js";
-import { openScenarioExperiment } from "./scenario-experiment.js";
+import type { Experiment } from "../../experiments/execution/kind.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import { kindOfFile } from "../../experiments/input/file-kind.ts";
+import { userFiles } from "../../experiments/input/files.ts";
+import type { ExperimentInputOptions } from "../../experiments/input/options.ts";
+import { layoutFiles, scenarioFile } from "../../experiments/input/shipped.ts";
+import type { ExpectRuns } from "../../experiments/runner/pool.ts";
+import type { EtcdDetails, LayoutsDetails, StudyDetails } from "../../report/experiment-details.ts";
+import type { ScenarioDetails } from "./scenario.ts";
+import { openScenarioExperiment } from "./scenario-experiment.ts";
 
 /** The results of an experiment, discriminated by `kind`. */
 export type ExperimentDetails = ScenarioDetails | StudyDetails | EtcdDetails | LayoutsDetails;
@@ -70,7 +70,7 @@ export async function openFile(
       "check",
     ] as const;
     refuseOptions(options, unsupported, "expected a Scenario or Study, got an EtcdStudy");
-    return (await import("./etcd.js")).openEtcdExperiment(file, options);
+    return (await import("./etcd.ts")).openEtcdExperiment(file, options);
   }
   if (kind === "Study" && options.variant === undefined) {
     const expected = "applies only to a scenario, or to one variant of a study (--variant)";
@@ -79,7 +79,7 @@ export async function openFile(
       ["policy", "failure", "primary", "until", "nodes", "replication", "events"],
       expected,
     );
-    return (await import("./study.js")).openStudyExperiment(file, options, expectRuns);
+    return (await import("./study.ts")).openStudyExperiment(file, options, expectRuns);
   }
   if (kind !== "Study") refuseOptions(options, ["variant"], `expected a file of kind Study, got "${file}"`);
   return openScenarioExperiment(file, options, defaultPolicies, expectRuns);
@@ -99,7 +99,7 @@ export async function openComparison(
     ["failure", "primary", "until", "margins", "survive", "drained"],
     `expected one scenario, got ${files.length} layouts`,
   );
-  return (await import("./layouts.js")).openLayoutsExperiment(files, options);
+  return (await import("./layouts.ts")).openLayoutsExperiment(files, options);
 }
 
 function refuseOptions(

@@ -1,16 +1,16 @@
 /** Describes the changes that a search for fixes has simulated and does not recommend, and says why it does not. */
 
-import { effectsBetween } from "../../assessment/fixes/effects.js";
-import type { Flaw } from "../../assessment/fixes/flaws.js";
-import { textsOf } from "../../assessment/fixes/improvement.js";
-import type { ScenarioEvidence } from "../../assessment/fixes/scenario-trials.js";
-import type { FixSearchResult } from "../../assessment/fixes/search.js";
-import type { FixTrial } from "../../assessment/fixes/trials.js";
-import type { VersionResults } from "../../assessment/version-results.js";
-import { present } from "../../base/assert.js";
-import type { BlockedOperation } from "../../base/operations.js";
-import type { ChangeSet } from "../../remedies/fixes/change-set.js";
-import type { Improvement, Improvements, UnhelpfulChange } from "../../remedies/improvements/types.js";
+import { effectsBetween } from "../../assessment/fixes/effects.ts";
+import type { Flaw } from "../../assessment/fixes/flaws.ts";
+import { textsOf } from "../../assessment/fixes/improvement.ts";
+import type { ScenarioEvidence } from "../../assessment/fixes/scenario-trials.ts";
+import type { FixSearchResult } from "../../assessment/fixes/search.ts";
+import type { FixTrial } from "../../assessment/fixes/trials.ts";
+import type { VersionResults } from "../../assessment/version-results.ts";
+import { present } from "../../base/assert.ts";
+import type { BlockedOperation } from "../../base/operations.ts";
+import type { ChangeSet } from "../../remedies/fixes/change-set.ts";
+import type { Improvement, Improvements, UnhelpfulChange } from "../../remedies/improvements/types.ts";
 
 /** Each is compared under the failures under which it was simulated. */
 export function otherChanges(

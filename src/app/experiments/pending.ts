@@ -1,5 +1,5 @@
 /** Tracks what follows the main runs of an experiment, for the result so far and for the message after Ctrl-C. */
-import type { FollowUpOptions, ResultSoFar } from "../../experiments/execution/kind.js";
+import type { FollowUpOptions, ResultSoFar } from "../../experiments/execution/kind.ts";
 
 export const PENDING = {
   placements: "other placements",

@@ -1,34 +1,34 @@
 /** Finds the cheapest design, and writes `planned.yaml`, the CSV files, `plan.json`, the report and the replay of a failure. */
 
 import { join, resolve } from "node:path";
-import { WITH_JUDGEMENT } from "../../assessment/released-reasons.js";
-import { displayNamesIn } from "../../base/display-names.js";
-import { selects } from "../../base/failures/failure-selectors.js";
-import { withFormerNames } from "../../base/translation.js";
-import { VERSION } from "../../base/version.js";
-import { recoverySeconds } from "../../capacity/designs/misses.js";
-import { type DesignExecution, type DesignPlan, findDesign } from "../../capacity/designs/plan-designs.js";
-import { worstValue } from "../../capacity/designs/trade-offs.js";
-import { PLAN_FILES } from "../../capacity/plan-folder.js";
-import type { PlanHooks, PlanOptions } from "../../capacity/plan-options.js";
-import { withUnwritten } from "../../experiments/input/files.js";
-import type { ResultsFolder } from "../../experiments/results/results-folder.js";
-import { runPlan } from "../../experiments/runner/runner.js";
-import { changeText } from "../../remedies/fixes/change-set.js";
-import { designReport } from "../../report/data/designs.js";
-import type { ReportData } from "../../report/data/report.js";
-import { claimText, designAnswer } from "../../report/designs/answer.js";
-import { designChangeText } from "../../report/designs/changes.js";
-import { alternativesCsv, designRow, designsCsv, trialsCsv } from "../../report/designs/csv-files.js";
-import { stricterOf } from "../../report/designs/improvement.js";
-import { monthly, objectiveText } from "../../report/designs/words.js";
-import { libraryVerdict } from "../../report/plan/opening.js";
-import { placementsJson } from "../../report/plan/risks.js";
-import type { Headline } from "../../report/summary/types.js";
-import { writePlanFiles } from "./plan.js";
-import { reportFile } from "./report-page.js";
-import { runReport, SCENARIO } from "./scenario.js";
-import { openScenarioExperiment } from "./scenario-experiment.js";
+import { WITH_JUDGEMENT } from "../../assessment/released-reasons.ts";
+import { displayNamesIn } from "../../base/display-names.ts";
+import { selects } from "../../base/failures/failure-selectors.ts";
+import { withFormerNames } from "../../base/translation.ts";
+import { VERSION } from "../../base/version.ts";
+import { recoverySeconds } from "../../capacity/designs/misses.ts";
+import { type DesignExecution, type DesignPlan, findDesign } from "../../capacity/designs/plan-designs.ts";
+import { worstValue } from "../../capacity/designs/trade-offs.ts";
+import { PLAN_FILES } from "../../capacity/plan-folder.ts";
+import type { PlanHooks, PlanOptions } from "../../capacity/plan-options.ts";
+import { withUnwritten } from "../../experiments/input/files.ts";
+import type { ResultsFolder } from "../../experiments/results/results-folder.ts";
+import { runPlan } from "../../experiments/runner/runner.ts";
+import { changeText } from "../../remedies/fixes/change-set.ts";
+import { designReport } from "../../report/data/designs.ts";
+import type { ReportData } from "../../report/data/report.ts";
+import { claimText, designAnswer } from "../../report/designs/answer.ts";
+import { designChangeText } from "../../report/designs/changes.ts";
+import { alternativesCsv, designRow, designsCsv, trialsCsv } from "../../report/designs/csv-files.ts";
+import { stricterOf } from "../../report/designs/improvement.ts";
+import { monthly, objectiveText } from "../../report/designs/words.ts";
+import { libraryVerdict } from "../../report/plan/opening.ts";
+import { placementsJson } from "../../report/plan/risks.ts";
+import type { Headline } from "../../report/summary/types.ts";
+import { writePlanFiles } from "./plan.ts";
+import { reportFile } from "./report-page.ts";
+import { runReport, SCENARIO } from "./scenario.ts";
+import { openScenarioExperiment } from "./scenario-experiment.ts";
 
 export function planDesign(
   file: string,

@@ -1,32 +1,32 @@
 /** Plans a cluster's capacity, and writes `plan.json`, `planned.yaml`, the report and its CSV files. */
 
-import { PLAN_REPORT, WITH_JUDGEMENT } from "../../assessment/released-reasons.js";
-import { displayNamesIn } from "../../base/display-names.js";
-import { omitReasons } from "../../base/metrics/pending-reasons.js";
-import { withFormerNames } from "../../base/translation.js";
-import { VERSION } from "../../base/version.js";
-import type { MultiPoolPlan } from "../../capacity/multi-pool-report.js";
-import { type CapacityExecution, type CapacityPlan, findPlan } from "../../capacity/plan-capacity.js";
-import { PLAN_FILES } from "../../capacity/plan-folder.js";
-import type { PlanOptions } from "../../capacity/plan-options.js";
-import type { PlanRisks } from "../../capacity/risks.js";
-import { FIX_FILES, FIXED_FILE, PLAN_NOTICE } from "../../experiments/results/fix-file-names.js";
-import type { ResultFile, ResultsFolder } from "../../experiments/results/results-folder.js";
-import { unlessSystemError } from "../../experiments/results/system-errors.js";
-import { planReport } from "../../report/data/plan.js";
-import { monthsCsv } from "../../report/data/plan-months.js";
-import { ordersCsv } from "../../report/data/plan-orders.js";
-import { tenantsCsv } from "../../report/data/plan-tenants.js";
-import { usageCsv } from "../../report/data/plan-usage.js";
-import { planAnswer } from "../../report/plan/answer.js";
-import { libraryVerdict } from "../../report/plan/opening.js";
-import { plannedComment } from "../../report/plan/planned.js";
-import { placementsJson } from "../../report/plan/risks.js";
-import { planPatchNotes } from "../../report/plan/second-plan.js";
-import type { Headline } from "../../report/summary/types.js";
-import { patchFiles } from "./fix-files.js";
-import { reportFile } from "./report-page.js";
-import { witnessFiles } from "./witness-files.js";
+import { PLAN_REPORT, WITH_JUDGEMENT } from "../../assessment/released-reasons.ts";
+import { displayNamesIn } from "../../base/display-names.ts";
+import { omitReasons } from "../../base/metrics/pending-reasons.ts";
+import { withFormerNames } from "../../base/translation.ts";
+import { VERSION } from "../../base/version.ts";
+import type { MultiPoolPlan } from "../../capacity/multi-pool-report.ts";
+import { type CapacityExecution, type CapacityPlan, findPlan } from "../../capacity/plan-capacity.ts";
+import { PLAN_FILES } from "../../capacity/plan-folder.ts";
+import type { PlanOptions } from "../../capacity/plan-options.ts";
+import type { PlanRisks } from "../../capacity/risks.ts";
+import { FIX_FILES, FIXED_FILE, PLAN_NOTICE } from "../../experiments/results/fix-file-names.ts";
+import type { ResultFile, ResultsFolder } from "../../experiments/results/results-folder.ts";
+import { unlessSystemError } from "../../experiments/results/system-errors.ts";
+import { planReport } from "../../report/data/plan.ts";
+import { monthsCsv } from "../../report/data/plan-months.ts";
+import { ordersCsv } from "../../report/data/plan-orders.ts";
+import { tenantsCsv } from "../../report/data/plan-tenants.ts";
+import { usageCsv } from "../../report/data/plan-usage.ts";
+import { planAnswer } from "../../report/plan/answer.ts";
+import { libraryVerdict } from "../../report/plan/opening.ts";
+import { plannedComment } from "../../report/plan/planned.ts";
+import { placementsJson } from "../../report/plan/risks.ts";
+import { planPatchNotes } from "../../report/plan/second-plan.ts";
+import type { Headline } from "../../report/summary/types.ts";
+import { patchFiles } from "./fix-files.ts";
+import { reportFile } from "./report-page.ts";
+import { witnessFiles } from "./witness-files.ts";
 
 /** Calls {@link findPlan}, and writes the result into the plan's folder. */
 export function planCapacity(

@@ -1,31 +1,31 @@
 /** Plans the nodes for each policy of a comparison, as `seatrial plan --survive` does for one, and runs the planned cluster. */
 
 import { join } from "node:path";
-import { type AssessOptions, assess } from "../../assessment/assess.js";
-import { Assessment } from "../../assessment/assessment.js";
-import { type Witnessed, withWitnessFile } from "../../assessment/choice/candidates.js";
-import { LOSSES_IN_FULL_MAX } from "../../assessment/choice/policies/planned-results.js";
-import type { PolicyNeed } from "../../assessment/choice/policies/policy-needs.js";
-import { planLabelOf } from "../../assessment/label.js";
-import { compactRun } from "../../assessment/own-runs.js";
-import type { ScenarioResults } from "../../assessment/scenario-results.js";
-import { assert, present } from "../../base/assert.js";
-import type { MultiPoolPlan } from "../../capacity/multi-pool-report.js";
-import type { CapacityPlan } from "../../capacity/plan-capacity.js";
-import { PLAN_FILES } from "../../capacity/plan-folder.js";
-import { PlanStopped } from "../../capacity/plan-options.js";
-import { workersIn } from "../../capacity/pools.js";
-import { measuringBeforeFailure, measuringSkew } from "../../cluster/under-policy.js";
-import type { FollowUpOptions } from "../../experiments/execution/kind.js";
-import { userFiles } from "../../experiments/input/files.js";
-import { type OpenedScenario, openScenario } from "../../experiments/input/open-scenario.js";
-import type { ExperimentInputOptions } from "../../experiments/input/options.js";
-import { compileWithFailures } from "../../outages/compile-failures.js";
-import type { Survival } from "../../outages/survivals.js";
-import { planAnswer } from "../../report/plan/answer.js";
-import { moneyOf } from "../../report/plan/money.js";
-import { conditionText } from "../../report/plan/risks.js";
-import { planCapacity } from "./plan.js";
+import { type AssessOptions, assess } from "../../assessment/assess.ts";
+import { Assessment } from "../../assessment/assessment.ts";
+import { type Witnessed, withWitnessFile } from "../../assessment/choice/candidates.ts";
+import { LOSSES_IN_FULL_MAX } from "../../assessment/choice/policies/planned-results.ts";
+import type { PolicyNeed } from "../../assessment/choice/policies/policy-needs.ts";
+import { planLabelOf } from "../../assessment/label.ts";
+import { compactRun } from "../../assessment/own-runs.ts";
+import type { ScenarioResults } from "../../assessment/scenario-results.ts";
+import { assert, present } from "../../base/assert.ts";
+import type { MultiPoolPlan } from "../../capacity/multi-pool-report.ts";
+import type { CapacityPlan } from "../../capacity/plan-capacity.ts";
+import { PLAN_FILES } from "../../capacity/plan-folder.ts";
+import { PlanStopped } from "../../capacity/plan-options.ts";
+import { workersIn } from "../../capacity/pools.ts";
+import { measuringBeforeFailure, measuringSkew } from "../../cluster/under-policy.ts";
+import type { FollowUpOptions } from "../../experiments/execution/kind.ts";
+import { userFiles } from "../../experiments/input/files.ts";
+import { type OpenedScenario, openScenario } from "../../experiments/input/open-scenario.ts";
+import type { ExperimentInputOptions } from "../../experiments/input/options.ts";
+import { compileWithFailures } from "../../outages/compile-failures.ts";
+import type { Survival } from "../../outages/survivals.ts";
+import { planAnswer } from "../../report/plan/answer.ts";
+import { moneyOf } from "../../report/plan/money.ts";
+import { conditionText } from "../../report/plan/risks.ts";
+import { planCapacity } from "./plan.ts";
 
 export interface PolicyPlans {
   readonly needs: readonly PolicyNeed[];

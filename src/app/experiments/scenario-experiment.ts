@@ -3,62 +3,62 @@
  * for a single variant of a Study.
  */
 
-import type { ChallengeRecord } from "../../assessment/challenge/challenge.js";
-import { KeptSamples } from "../../assessment/challenge/kept-samples.js";
-import { omissionOfScenario } from "../../assessment/challenge/left-out.js";
-import { needsAssessment } from "../../assessment/challenge/scope.js";
-import { possibleWitnesses } from "../../assessment/challenge/witness-names.js";
-import { isWitness } from "../../assessment/challenge/witness-scenario.js";
-import type { CandidateEvidence } from "../../assessment/choice/candidates.js";
+import type { ChallengeRecord } from "../../assessment/challenge/challenge.ts";
+import { KeptSamples } from "../../assessment/challenge/kept-samples.ts";
+import { omissionOfScenario } from "../../assessment/challenge/left-out.ts";
+import { needsAssessment } from "../../assessment/challenge/scope.ts";
+import { possibleWitnesses } from "../../assessment/challenge/witness-names.ts";
+import { isWitness } from "../../assessment/challenge/witness-scenario.ts";
+import type { CandidateEvidence } from "../../assessment/choice/candidates.ts";
 import {
   assessPolicies,
   lossesToTry,
   tryContenders,
-} from "../../assessment/choice/policies/assess-policies.js";
-import type { Purpose } from "../../assessment/depth.js";
-import { reliesOn } from "../../assessment/judgement/judge.js";
-import { MARGINS_FILE } from "../../assessment/margins/margins-csv.js";
-import { displayNamesIn } from "../../base/display-names.js";
-import type { Problem } from "../../base/problem.js";
-import { VERSION } from "../../base/version.js";
-import type { Model, RunOptions, ScenarioModel } from "../../cluster/model/model.js";
-import { measuringBeforeFailure, measuringSkew } from "../../cluster/under-policy.js";
-import type { Experiment } from "../../experiments/execution/kind.js";
-import { checkSeriesMemory } from "../../experiments/execution/size-limits.js";
-import { untilSettled } from "../../experiments/execution/until-settled.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
+} from "../../assessment/choice/policies/assess-policies.ts";
+import type { Purpose } from "../../assessment/depth.ts";
+import { reliesOn } from "../../assessment/judgement/judge.ts";
+import { MARGINS_FILE } from "../../assessment/margins/margins-csv.ts";
+import { displayNamesIn } from "../../base/display-names.ts";
+import type { Problem } from "../../base/problem.ts";
+import { VERSION } from "../../base/version.ts";
+import type { Model, RunOptions, ScenarioModel } from "../../cluster/model/model.ts";
+import { measuringBeforeFailure, measuringSkew } from "../../cluster/under-policy.ts";
+import type { Experiment } from "../../experiments/execution/kind.ts";
+import { checkSeriesMemory } from "../../experiments/execution/size-limits.ts";
+import { untilSettled } from "../../experiments/execution/until-settled.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
 import {
   knownPoolCounts,
   type OpenedScenario,
   openScenario,
   repeatOptions,
-} from "../../experiments/input/open-scenario.js";
-import { openVariant } from "../../experiments/input/open-study.js";
-import type { ExperimentInputOptions } from "../../experiments/input/options.js";
-import { checkMeasured } from "../../experiments/input/primary.js";
-import { inputsOfScenario, policyFiles } from "../../experiments/input/provenance.js";
-import { FIX_FILES } from "../../experiments/results/fix-file-names.js";
-import { renderRun } from "../../experiments/results/rendered-runs.js";
-import type { RenderedRun } from "../../experiments/results/run-table.js";
-import { scenarioPlan } from "../../experiments/runner/experiment.js";
-import { laterCosts, runsWithoutCost, withCosts } from "../../experiments/runner/later-costs.js";
-import type { ExpectRuns } from "../../experiments/runner/pool.js";
-import { planRuns, type RunOutcome } from "../../experiments/runner/runs.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import { formatProblem } from "../../kube/read/problems.js";
-import { compileWithFailures } from "../../outages/compile-failures.js";
-import { IMPROVEMENTS_FILE } from "../../remedies/improvements/improvements-csv.js";
-import { NEEDS_FILE } from "../../report/needs-csv.js";
-import { sourcedInputsOf } from "../../report/print/inputs.js";
-import { leadSoFar } from "../../report/summary/choice-text.js";
-import { summaryOf } from "../../report/summary/summary.js";
-import type { Summary } from "../../report/summary/types.js";
-import { SCENARIO_DEFAULTS } from "../../scenario/defaults.js";
-import { relativePath } from "../../scenario/paths.js";
-import { sourceEntries } from "../../scenario/rendered-sources.js";
-import { failFirstOptions, watchRuns } from "./early-answers.js";
-import { checkFollowUp, checkSurvive } from "./follow-up-options.js";
-import { PENDING, PendingParts } from "./pending.js";
+} from "../../experiments/input/open-scenario.ts";
+import { openVariant } from "../../experiments/input/open-study.ts";
+import type { ExperimentInputOptions } from "../../experiments/input/options.ts";
+import { checkMeasured } from "../../experiments/input/primary.ts";
+import { inputsOfScenario, policyFiles } from "../../experiments/input/provenance.ts";
+import { FIX_FILES } from "../../experiments/results/fix-file-names.ts";
+import { renderRun } from "../../experiments/results/rendered-runs.ts";
+import type { RenderedRun } from "../../experiments/results/run-table.ts";
+import { scenarioPlan } from "../../experiments/runner/experiment.ts";
+import { laterCosts, runsWithoutCost, withCosts } from "../../experiments/runner/later-costs.ts";
+import type { ExpectRuns } from "../../experiments/runner/pool.ts";
+import { planRuns, type RunOutcome } from "../../experiments/runner/runs.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import { formatProblem } from "../../kube/read/problems.ts";
+import { compileWithFailures } from "../../outages/compile-failures.ts";
+import { IMPROVEMENTS_FILE } from "../../remedies/improvements/improvements-csv.ts";
+import { NEEDS_FILE } from "../../report/needs-csv.ts";
+import { sourcedInputsOf } from "../../report/print/inputs.ts";
+import { leadSoFar } from "../../report/summary/choice-text.ts";
+import { summaryOf } from "../../report/summary/summary.ts";
+import type { Summary } from "../../report/summary/types.ts";
+import { SCENARIO_DEFAULTS } from "../../scenario/defaults.ts";
+import { relativePath } from "../../scenario/paths.ts";
+import { sourceEntries } from "../../scenario/rendered-sources.ts";
+import { failFirstOptions, watchRuns } from "./early-answers.ts";
+import { checkFollowUp, checkSurvive } from "./follow-up-options.ts";
+import { PENDING, PendingParts } from "./pending.ts";
 import {
   assessedResults,
   ownResult,
@@ -67,7 +67,7 @@ import {
   SCENARIO,
   type ScenarioDetails,
   type Setup,
-} from "./scenario.js";
+} from "./scenario.ts";
 
 export async function openScenarioExperiment(
   file: string,
@@ -217,14 +217,14 @@ export async function openScenarioExperiment(
         isAssessed &&
         statesCapacity(compiled.model) &&
         (await (
-          await import("../../capacity/loss-fits.js")
+          await import("../../capacity/loss-fits.ts")
         ).lossFitsOf(compiled, opened.parsed.scenario.spec, runner));
       parts.ended(
         PENDING.placements,
         assessed?.length === scenario.policies.length && !assessed.some(wasStopped),
       );
       const plans =
-        survive && (await (await import("./policy-plans.js")).planPolicies(opened, survive, runner));
+        survive && (await (await import("./policy-plans.ts")).planPolicies(opened, survive, runner));
       parts.ended(PENDING.needs);
       const challenged = {
         ...experiment.setup,
@@ -254,19 +254,19 @@ export async function openScenarioExperiment(
       const fixes =
         improves &&
         !isStopped() &&
-        (await (await import("./improvements.js")).tryFixes(costed, only, runner));
+        (await (await import("./improvements.ts")).tryFixes(costed, only, runner));
       parts.ended(PENDING.fixes);
       const margins =
         options.margins &&
         !isStopped() &&
-        (await (await import("./margins.js")).marginsOf(subject, only, runner));
+        (await (await import("./margins.ts")).marginsOf(subject, only, runner));
       parts.ended(PENDING.margins);
       const traced =
         isRendered &&
         settingLines &&
         !isStopped() &&
         (await (
-          await import("./traced-settings.js")
+          await import("./traced-settings.ts")
         ).tracedSettingLines(
           settingLines,
           opened,

@@ -1,30 +1,30 @@
 /** Writes the results of a scenario: the tables of its runs, and those of its outages and remedies. */
 
-import type { CsvMetrics } from "../../assessment/choice/policies/csv-metrics.js";
-import type { PolicyTable } from "../../assessment/choice/policies/policy-table.js";
-import { MARGINS_FILE, marginsCsv } from "../../assessment/margins/margins-csv.js";
-import type { Margins } from "../../assessment/margins/types.js";
-import type { ScenarioResults } from "../../assessment/scenario-results.js";
-import type { ObjectLines } from "../../base/metrics/settings.js";
-import { type Destination, type RunFilesOptions, writeRunFiles } from "../../experiments/results/csv.js";
+import type { CsvMetrics } from "../../assessment/choice/policies/csv-metrics.ts";
+import type { PolicyTable } from "../../assessment/choice/policies/policy-table.ts";
+import { MARGINS_FILE, marginsCsv } from "../../assessment/margins/margins-csv.ts";
+import type { Margins } from "../../assessment/margins/types.ts";
+import type { ScenarioResults } from "../../assessment/scenario-results.ts";
+import type { ObjectLines } from "../../base/metrics/settings.ts";
+import { type Destination, type RunFilesOptions, writeRunFiles } from "../../experiments/results/csv.ts";
 import {
   DIFFERENCES_FILE,
   detailedDifferences,
   differencesCsv,
   rankedDifferences,
-} from "../../experiments/results/differences.js";
-import type { ResultFile } from "../../experiments/results/results-folder.js";
-import type { WritableRun } from "../../experiments/results/run-table.js";
-import type { ExperimentResult } from "../../experiments/runner/experiment.js";
-import { RECOVERY_FILE, recoveryCsv } from "../../outages/recovery-csv.js";
-import type { RecoveryTable } from "../../outages/types.js";
-import { IMPROVEMENTS_FILE, improvementsCsv } from "../../remedies/improvements/improvements-csv.js";
-import type { Improvements } from "../../remedies/improvements/types.js";
-import { DIAGNOSES_FILE, diagnosesCsv } from "../../report/diagnoses-csv.js";
-import { LOSSES_FILE, lossesCsv } from "../../report/losses-csv.js";
-import { NEEDS_FILE, needsCsv } from "../../report/needs-csv.js";
-import { POLICIES_FILE, policiesCsv } from "../../report/policies-csv.js";
-import { explainStates } from "../../report/states.js";
+} from "../../experiments/results/differences.ts";
+import type { ResultFile } from "../../experiments/results/results-folder.ts";
+import type { WritableRun } from "../../experiments/results/run-table.ts";
+import type { ExperimentResult } from "../../experiments/runner/experiment.ts";
+import { RECOVERY_FILE, recoveryCsv } from "../../outages/recovery-csv.ts";
+import type { RecoveryTable } from "../../outages/types.ts";
+import { IMPROVEMENTS_FILE, improvementsCsv } from "../../remedies/improvements/improvements-csv.ts";
+import type { Improvements } from "../../remedies/improvements/types.ts";
+import { DIAGNOSES_FILE, diagnosesCsv } from "../../report/diagnoses-csv.ts";
+import { LOSSES_FILE, lossesCsv } from "../../report/losses-csv.ts";
+import { NEEDS_FILE, needsCsv } from "../../report/needs-csv.ts";
+import { POLICIES_FILE, policiesCsv } from "../../report/policies-csv.ts";
+import { explainStates } from "../../report/states.ts";
 
 export interface WriteOptions extends Omit<RunFilesOptions, "analyses" | "ranked"> {
   readonly improvements?: Improvements | undefined;

@@ -1,25 +1,25 @@
 /** Describes the changes with which a search for a PASS has ended, by the summary that `seatrial run` would give with them. */
 
-import type { ChallengeRecord } from "../../assessment/challenge/challenge.js";
-import { verdictOfFix } from "../../assessment/fixes/recommendation.js";
-import { threatensObjective } from "../../assessment/fixes/scenario-flaws.js";
-import type { ScenarioEvidence } from "../../assessment/fixes/scenario-trials.js";
-import type { FixTrial } from "../../assessment/fixes/trials.js";
-import type { MeasuredWorkByHand } from "../../assessment/fixes/work-by-hand.js";
-import type { Reason } from "../../assessment/judgement/reasons.js";
-import { fails } from "../../assessment/label.js";
-import { areObjectivesAssumed, type ScenarioResults } from "../../assessment/scenario-results.js";
-import type { VersionResults } from "../../assessment/version-results.js";
-import { present } from "../../base/assert.js";
-import { nameText } from "../../base/words.js";
-import type { EditedFiles } from "../../remedies/fixes/files.js";
-import { renamed } from "../../remedies/fixes/renames.js";
-import { monthlyRise } from "../../remedies/improvements/cost.js";
-import { describedChanges } from "../../remedies/improvements/described-changes.js";
-import type { Improvements, Solution, UnsafeAlternative } from "../../remedies/improvements/types.js";
-import { type FixFiles, patchFields } from "../../remedies/patch/fix-files.js";
-import { mayWrite } from "../../remedies/safety.js";
-import { summaryOf } from "../../report/summary/summary.js";
+import type { ChallengeRecord } from "../../assessment/challenge/challenge.ts";
+import { verdictOfFix } from "../../assessment/fixes/recommendation.ts";
+import { threatensObjective } from "../../assessment/fixes/scenario-flaws.ts";
+import type { ScenarioEvidence } from "../../assessment/fixes/scenario-trials.ts";
+import type { FixTrial } from "../../assessment/fixes/trials.ts";
+import type { MeasuredWorkByHand } from "../../assessment/fixes/work-by-hand.ts";
+import type { Reason } from "../../assessment/judgement/reasons.ts";
+import { fails } from "../../assessment/label.ts";
+import { areObjectivesAssumed, type ScenarioResults } from "../../assessment/scenario-results.ts";
+import type { VersionResults } from "../../assessment/version-results.ts";
+import { present } from "../../base/assert.ts";
+import { nameText } from "../../base/words.ts";
+import type { EditedFiles } from "../../remedies/fixes/files.ts";
+import { renamed } from "../../remedies/fixes/renames.ts";
+import { monthlyRise } from "../../remedies/improvements/cost.ts";
+import { describedChanges } from "../../remedies/improvements/described-changes.ts";
+import type { Improvements, Solution, UnsafeAlternative } from "../../remedies/improvements/types.ts";
+import { type FixFiles, patchFields } from "../../remedies/patch/fix-files.ts";
+import { mayWrite } from "../../remedies/safety.ts";
+import { summaryOf } from "../../report/summary/summary.ts";
 
 const ASSUMED_OBJECTIVES = "For a PASS, confirm the objectives: delete their entry in assumptions.";
 

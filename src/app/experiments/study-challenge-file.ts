@@ -2,13 +2,13 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ChallengedVariant } from "../../assessment/choice/variants/assess-variants.js";
-import { WITH_OMISSION } from "../../assessment/released-reasons.js";
-import { withCurrentNames, withFormerNames } from "../../base/translation.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import type { ResultFile } from "../../experiments/results/results-folder.js";
-import { PLACEMENTS_FILE } from "../../experiments/results/study-tables.js";
-import { migratedChallenge, type StoredChallenge } from "../../migration/study-shard.js";
+import type { ChallengedVariant } from "../../assessment/choice/variants/assess-variants.ts";
+import { WITH_OMISSION } from "../../assessment/released-reasons.ts";
+import { withCurrentNames, withFormerNames } from "../../base/translation.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import type { ResultFile } from "../../experiments/results/results-folder.ts";
+import { PLACEMENTS_FILE } from "../../experiments/results/study-tables.ts";
+import { migratedChallenge, type StoredChallenge } from "../../migration/study-shard.ts";
 
 export function challengeFiles(challenged: readonly ChallengedVariant[]): ResultFile[] {
   return challenged.length === 0

@@ -3,18 +3,18 @@
  * those that the study's objectives name.
  */
 
-import { present } from "../../base/assert.js";
-import type { Model, ScenarioModel } from "../../cluster/model/model.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import type { OpenedStudy } from "../../experiments/input/open-study.js";
-import { withAppliedObjectives } from "../../experiments/input/open-study.js";
-import type { ScenarioOptions } from "../../experiments/input/options.js";
-import { objectiveContext } from "../../experiments/runner/objective-context.js";
-import { separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
-import { distinctProblems, Problems } from "../../kube/read/problems.js";
-import { compileWithFailures } from "../../outages/compile-failures.js";
-import { resolveObjectives } from "../../scenario/compile/objective-failures.js";
-import type { Objective } from "../../scenario/objectives.js";
+import { present } from "../../base/assert.ts";
+import type { Model, ScenarioModel } from "../../cluster/model/model.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import type { OpenedStudy } from "../../experiments/input/open-study.ts";
+import { withAppliedObjectives } from "../../experiments/input/open-study.ts";
+import type { ScenarioOptions } from "../../experiments/input/options.ts";
+import { objectiveContext } from "../../experiments/runner/objective-context.ts";
+import { separateFailuresOf } from "../../experiments/statistics/failure-runs.ts";
+import { distinctProblems, Problems } from "../../kube/read/problems.ts";
+import { compileWithFailures } from "../../outages/compile-failures.ts";
+import { resolveObjectives } from "../../scenario/compile/objective-failures.ts";
+import type { Objective } from "../../scenario/objectives.ts";
 
 /** What they change in a variant. The rest is compiled again when it is needed, because a model can be large. */
 interface Changes extends Pick<ScenarioModel, "replications" | "wantedReplications" | "assumptions"> {

@@ -3,59 +3,59 @@
  * each policy.
  */
 
-import { reportedFindings } from "../../assessment/challenge/reported-risks.js";
-import { possibleWitnesses } from "../../assessment/challenge/witness-names.js";
+import { reportedFindings } from "../../assessment/challenge/reported-risks.ts";
+import { possibleWitnesses } from "../../assessment/challenge/witness-names.ts";
 import {
   assessVariants,
   type ChallengedVariant,
   variantsOfShard,
-} from "../../assessment/choice/variants/assess-variants.js";
-import type { ExtendStudy } from "../../assessment/choice/variants/confirm-winner.js";
-import { judgeStudy } from "../../assessment/choice/variants/judge-study.js";
-import { rankedHead, ranksPoliciesByUse } from "../../assessment/choice/variants/ranked-metrics.js";
-import { findSafeWinner, type TunedStudy } from "../../assessment/choice/variants/safe-winner.js";
-import { outcomeJsonOf } from "../../assessment/choice/variants/stored-outcomes.js";
+} from "../../assessment/choice/variants/assess-variants.ts";
+import type { ExtendStudy } from "../../assessment/choice/variants/confirm-winner.ts";
+import { judgeStudy } from "../../assessment/choice/variants/judge-study.ts";
+import { rankedHead, ranksPoliciesByUse } from "../../assessment/choice/variants/ranked-metrics.ts";
+import { findSafeWinner, type TunedStudy } from "../../assessment/choice/variants/safe-winner.ts";
+import { outcomeJsonOf } from "../../assessment/choice/variants/stored-outcomes.ts";
 import {
   hasRequirements,
   type JudgedHead,
   variantRequirements,
-} from "../../assessment/choice/variants/study-judgement.js";
-import { summariseStudy } from "../../assessment/choice/variants/summarise-study.js";
-import { unconditional } from "../../base/assumption.js";
-import { commandLine } from "../../base/command-line.js";
-import { displayNamesIn } from "../../base/display-names.js";
-import { METRICS } from "../../base/metrics/metric-table.js";
-import { isSkew } from "../../base/metrics/packing-metrics.js";
-import type { MetricValue } from "../../base/metrics/replication.js";
-import { unmodelledAmong, withoutFolder } from "../../base/problem.js";
-import { unmodelledIn, unmodelledRecord } from "../../base/released-problems.js";
-import { formatDuration } from "../../base/units/time.js";
-import { VERSION } from "../../base/version.js";
-import type { ScenarioModel } from "../../cluster/model/model.js";
-import { measuringBeforeFailure, measuringSkew } from "../../cluster/under-policy.js";
-import type { Experiment, ExperimentKind } from "../../experiments/execution/kind.js";
-import { checkRunCount } from "../../experiments/execution/size-limits.js";
+} from "../../assessment/choice/variants/study-judgement.ts";
+import { summariseStudy } from "../../assessment/choice/variants/summarise-study.ts";
+import { unconditional } from "../../base/assumption.ts";
+import { commandLine } from "../../base/command-line.ts";
+import { displayNamesIn } from "../../base/display-names.ts";
+import { METRICS } from "../../base/metrics/metric-table.ts";
+import { isSkew } from "../../base/metrics/packing-metrics.ts";
+import type { MetricValue } from "../../base/metrics/replication.ts";
+import { unmodelledAmong, withoutFolder } from "../../base/problem.ts";
+import { unmodelledIn, unmodelledRecord } from "../../base/released-problems.ts";
+import { formatDuration } from "../../base/units/time.ts";
+import { VERSION } from "../../base/version.ts";
+import type { ScenarioModel } from "../../cluster/model/model.ts";
+import { measuringBeforeFailure, measuringSkew } from "../../cluster/under-policy.ts";
+import type { Experiment, ExperimentKind } from "../../experiments/execution/kind.ts";
+import { checkRunCount } from "../../experiments/execution/size-limits.ts";
 import {
   isJudged,
   keepsOutcomes,
   replicationsOf,
   replicationsWanted,
   type StudyPlan,
-} from "../../experiments/execution/study-plan.js";
-import { findWarmUps } from "../../experiments/execution/study-warm-up.js";
-import { type OpenedStudy, openStudyFile, unknownName } from "../../experiments/input/open-study.js";
-import type { ScenarioOptions } from "../../experiments/input/options.js";
-import { inputsOfStudy, policyFiles } from "../../experiments/input/provenance.js";
+} from "../../experiments/execution/study-plan.ts";
+import { findWarmUps } from "../../experiments/execution/study-warm-up.ts";
+import { type OpenedStudy, openStudyFile, unknownName } from "../../experiments/input/open-study.ts";
+import type { ScenarioOptions } from "../../experiments/input/options.ts";
+import { inputsOfStudy, policyFiles } from "../../experiments/input/provenance.ts";
 import {
   DIFFERENCES_FILE,
   differencesCsv,
   rankedDifferences,
   studyDifferences,
-} from "../../experiments/results/differences.js";
-import { OBJECTIVES_FILE } from "../../experiments/results/objective-table.js";
-import { studyRankings, variantNamer } from "../../experiments/results/rankings.js";
-import type { ResultsFolder } from "../../experiments/results/results-folder.js";
-import type { StudyRun } from "../../experiments/results/study-runs.js";
+} from "../../experiments/results/differences.ts";
+import { OBJECTIVES_FILE } from "../../experiments/results/objective-table.ts";
+import { studyRankings, variantNamer } from "../../experiments/results/rankings.ts";
+import type { ResultsFolder } from "../../experiments/results/results-folder.ts";
+import type { StudyRun } from "../../experiments/results/study-runs.ts";
 import {
   PLACEMENTS_FILE,
   policyFileOf,
@@ -63,32 +63,32 @@ import {
   STUDY_TABLES,
   type StudyHead,
   writeStudyResults,
-} from "../../experiments/results/study-tables.js";
-import { TUNED_FILE } from "../../experiments/results/tuned-file.js";
-import { CONFIRMATION_FILE, tuningFiles } from "../../experiments/results/tuning.js";
-import { policyFileIfThrownIn } from "../../experiments/runner/experiment.js";
-import type { ExpectRuns } from "../../experiments/runner/pool.js";
-import type { RunPlan } from "../../experiments/runner/runner.js";
-import type { RunOutcome } from "../../experiments/runner/runs.js";
-import { type EndedRun, planRuns } from "../../experiments/runner/runs.js";
-import type { Observation } from "../../experiments/statistics/statistics.js";
-import { isOf } from "../../experiments/statistics/study-summary.js";
-import { formatProblem } from "../../kube/read/problems.js";
-import { markNoRecovery } from "../../outages/recovery-time.js";
-import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
-import { candidateResults } from "../../report/comparison/result-column.js";
-import { studyReport } from "../../report/data/study.js";
-import type { StudyDetails } from "../../report/experiment-details.js";
-import { LOSSES_FILE, lossesCsv } from "../../report/losses-csv.js";
-import { REPORT_FILE } from "../../report/report-file-name.js";
-import { withLabel } from "../../report/summary/omissions.js";
-import { withUnmodelled } from "../../report/summary/unmodelled.js";
-import { recommendedVariants, studyAnswer } from "../../report/summary/variants.js";
-import { PENDING, PendingParts } from "./pending.js";
-import { reportFile } from "./report-page.js";
-import { challengeFiles, readChallenges } from "./study-challenge-file.js";
-import { withStandardFailures } from "./study-failures.js";
-import { witnessFiles } from "./witness-files.js";
+} from "../../experiments/results/study-tables.ts";
+import { TUNED_FILE } from "../../experiments/results/tuned-file.ts";
+import { CONFIRMATION_FILE, tuningFiles } from "../../experiments/results/tuning.ts";
+import { policyFileIfThrownIn } from "../../experiments/runner/experiment.ts";
+import type { ExpectRuns } from "../../experiments/runner/pool.ts";
+import type { RunPlan } from "../../experiments/runner/runner.ts";
+import type { RunOutcome } from "../../experiments/runner/runs.ts";
+import { type EndedRun, planRuns } from "../../experiments/runner/runs.ts";
+import type { Observation } from "../../experiments/statistics/statistics.ts";
+import { isOf } from "../../experiments/statistics/study-summary.ts";
+import { formatProblem } from "../../kube/read/problems.ts";
+import { markNoRecovery } from "../../outages/recovery-time.ts";
+import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.ts";
+import { candidateResults } from "../../report/comparison/result-column.ts";
+import { studyReport } from "../../report/data/study.ts";
+import type { StudyDetails } from "../../report/experiment-details.ts";
+import { LOSSES_FILE, lossesCsv } from "../../report/losses-csv.ts";
+import { REPORT_FILE } from "../../report/report-file-name.ts";
+import { withLabel } from "../../report/summary/omissions.ts";
+import { withUnmodelled } from "../../report/summary/unmodelled.ts";
+import { recommendedVariants, studyAnswer } from "../../report/summary/variants.ts";
+import { PENDING, PendingParts } from "./pending.ts";
+import { reportFile } from "./report-page.ts";
+import { challengeFiles, readChallenges } from "./study-challenge-file.ts";
+import { withStandardFailures } from "./study-failures.ts";
+import { witnessFiles } from "./witness-files.ts";
 
 interface Setup extends TunedStudy {
   /** The study's file as the user named it. It is unknown when shards are merged. */

@@ -5,14 +5,14 @@
  * Its places then do not depend on what else is blamed, and `merge` prints those of a single machine.
  */
 
-import type { CompactRun } from "../../base/metrics/replication.js";
-import { type ObjectLines, SETTINGS, type Setting, type SettingLines } from "../../base/metrics/settings.js";
-import type { Micros } from "../../base/units/time.js";
-import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
-import { fieldsOfSetting } from "../../kube/read/setting-lines.js";
-import { diagnose } from "../../outages/diagnosis/diagnose.js";
-import { diagnoseStates } from "../../outages/diagnosis/states.js";
-import { placesOf } from "../../repository/setting-places.js";
+import type { CompactRun } from "../../base/metrics/replication.ts";
+import { type ObjectLines, SETTINGS, type Setting, type SettingLines } from "../../base/metrics/settings.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.ts";
+import { fieldsOfSetting } from "../../kube/read/setting-lines.ts";
+import { diagnose } from "../../outages/diagnosis/diagnose.ts";
+import { diagnoseStates } from "../../outages/diagnosis/states.ts";
+import { placesOf } from "../../repository/setting-places.ts";
 
 /** A shard lacks the runs of the others, so it passes no `runs`, and all settings are traced. */
 export async function tracedSettingLines(

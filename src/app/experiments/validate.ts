@@ -1,29 +1,29 @@
 /** Validates scenarios, studies, manifests, scheduler configurations and policy files. */
 
 import { extname } from "node:path";
-import { counted } from "../../base/text-table.js";
-import { termFor } from "../../base/topology-terms.js";
-import { NO_CONFIG, readCheckConfig } from "../../check/config.js";
-import { principleExceptions } from "../../cluster/traffic/rules/principle-exceptions.js";
-import { kindOfFile } from "../../experiments/input/file-kind.js";
-import { userFiles } from "../../experiments/input/files.js";
-import { checkStudy } from "../../experiments/input/open-study.js";
-import type { ScenarioOptions } from "../../experiments/input/options.js";
-import { checkPolicyFiles } from "../../experiments/input/policy-choice.js";
-import { tryOnSample, tryPolicies } from "../../experiments/input/policy-trial.js";
-import { withRenderedSources } from "../../experiments/input/render-sources.js";
-import { scenarioFile } from "../../experiments/input/shipped.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import { loadManifests } from "../../kube/read/manifests.js";
-import { Problems } from "../../kube/read/problems.js";
-import { readYaml } from "../../kube/read/yaml-reader.js";
-import { loadPolicy, PolicyFileError } from "../../policies/load.js";
-import { POLICY_EXTENSIONS } from "../../policies/policy-files.js";
-import { isFreeName, POLICY_REGISTRY } from "../../policies/registry.js";
-import { loadScenario } from "../../scenario/compile/compile.js";
-import { loadEtcdStudy } from "../../scenario/etcd-study/etcd-study.js";
-import { parseScenario } from "../../scenario/scenario.js";
-import { readSchedulerConfiguration } from "../../scenario/scheduler-configuration.js";
+import { counted } from "../../base/text-table.ts";
+import { termFor } from "../../base/topology-terms.ts";
+import { NO_CONFIG, readCheckConfig } from "../../check/config.ts";
+import { principleExceptions } from "../../cluster/traffic/rules/principle-exceptions.ts";
+import { kindOfFile } from "../../experiments/input/file-kind.ts";
+import { userFiles } from "../../experiments/input/files.ts";
+import { checkStudy } from "../../experiments/input/open-study.ts";
+import type { ScenarioOptions } from "../../experiments/input/options.ts";
+import { checkPolicyFiles } from "../../experiments/input/policy-choice.ts";
+import { tryOnSample, tryPolicies } from "../../experiments/input/policy-trial.ts";
+import { withRenderedSources } from "../../experiments/input/render-sources.ts";
+import { scenarioFile } from "../../experiments/input/shipped.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import { loadManifests } from "../../kube/read/manifests.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { readYaml } from "../../kube/read/yaml-reader.ts";
+import { loadPolicy, PolicyFileError } from "../../policies/load.ts";
+import { POLICY_EXTENSIONS } from "../../policies/policy-files.ts";
+import { isFreeName, POLICY_REGISTRY } from "../../policies/registry.ts";
+import { loadScenario } from "../../scenario/compile/compile.ts";
+import { loadEtcdStudy } from "../../scenario/etcd-study/etcd-study.ts";
+import { parseScenario } from "../../scenario/scenario.ts";
+import { readSchedulerConfiguration } from "../../scenario/scheduler-configuration.ts";
 
 /** `traces` is the folder that holds the scenarios' trace files. */
 export type ValidateOptions = Pick<ScenarioOptions, "traces" | "kubernetesVersion">;

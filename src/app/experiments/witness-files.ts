@@ -1,14 +1,14 @@
 /** Writes the witnesses of risks and doubts into a results folder. */
 import { join } from "node:path";
-import type { PlacementFindings } from "../../assessment/challenge/risks.js";
-import { type WitnessBases, witnessOf } from "../../assessment/challenge/witness-scenario.js";
-import { WITNESS_FOLDER } from "../../assessment/choice/candidates.js";
-import { present } from "../../base/assert.js";
-import { capitalised } from "../../base/words.js";
-import { portableText } from "../../experiments/results/portable-scenario.js";
-import type { ResultFile, ResultsFolder } from "../../experiments/results/results-folder.js";
-import { unlessSystemError } from "../../experiments/results/system-errors.js";
-import { riskClause } from "../../report/risk-text.js";
+import type { PlacementFindings } from "../../assessment/challenge/risks.ts";
+import { type WitnessBases, witnessOf } from "../../assessment/challenge/witness-scenario.ts";
+import { WITNESS_FOLDER } from "../../assessment/choice/candidates.ts";
+import { present } from "../../base/assert.ts";
+import { capitalised } from "../../base/words.ts";
+import { portableText } from "../../experiments/results/portable-scenario.ts";
+import type { ResultFile, ResultsFolder } from "../../experiments/results/results-folder.ts";
+import { unlessSystemError } from "../../experiments/results/system-errors.ts";
+import { riskClause } from "../../report/risk-text.ts";
 
 /** The paths in the files are relative to their folder. The witnesses of an earlier result are removed. */
 export function witnessFiles(

@@ -1,25 +1,25 @@
 /** Opens a scenario, searches for the failures that make it miss an objective, and saves them as a Study. */
 
 import { dirname, relative, resolve } from "node:path";
-import type { ScheduledFailure } from "../../assessment/worst-case/failure-schedules.js";
-import type { ScheduleRun } from "../../assessment/worst-case/schedule-trials.js";
+import type { ScheduledFailure } from "../../assessment/worst-case/failure-schedules.ts";
+import type { ScheduleRun } from "../../assessment/worst-case/schedule-trials.ts";
 import {
   type ScheduleSearchOptions,
   type ScheduleSearchResult,
   searchSchedules,
-} from "../../assessment/worst-case/worst.js";
-import { METRICS } from "../../base/metrics/metric-table.js";
-import { formatDuration } from "../../base/units/time.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import { openScenario } from "../../experiments/input/open-scenario.js";
-import type { ScenarioOptions } from "../../experiments/input/options.js";
-import { checkSingleResult, writeSingleResult } from "../../experiments/results/single-result.js";
-import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
-import { UNSEALED_WORST_CASE } from "../../migration/results-folder.js";
-import { compileWithFailures } from "../../outages/compile-failures.js";
-import { trialFactsOf } from "../../outages/trial-facts.js";
-import { scheduleMissText } from "../../report/worst-case.js";
-import type { Objective } from "../../scenario/objectives.js";
+} from "../../assessment/worst-case/worst.ts";
+import { METRICS } from "../../base/metrics/metric-table.ts";
+import { formatDuration } from "../../base/units/time.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import { openScenario } from "../../experiments/input/open-scenario.ts";
+import type { ScenarioOptions } from "../../experiments/input/options.ts";
+import { checkSingleResult, writeSingleResult } from "../../experiments/results/single-result.ts";
+import { keepingWorkers } from "../../experiments/runner/idle-workers.ts";
+import { UNSEALED_WORST_CASE } from "../../migration/results-folder.ts";
+import { compileWithFailures } from "../../outages/compile-failures.ts";
+import { trialFactsOf } from "../../outages/trial-facts.ts";
+import { scheduleMissText } from "../../report/worst-case.ts";
+import type { Objective } from "../../scenario/objectives.ts";
 
 export interface WorstCaseOptions extends ScenarioOptions, ScheduleSearchOptions {
   /** If a schedule is found, it is written to this file as a Study. */

@@ -1,20 +1,20 @@
 /** Lists what the user can change in a scenario, with the values at its start. */
 
-import { SECOND } from "../../base/units/time.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import type { ActorStep } from "../../cluster/model/manual-actions.js";
-import type { Model } from "../../cluster/model/model.js";
-import { policyNames } from "../../experiments/input/policy-choice.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { POLICY_REGISTRY } from "../../policies/registry.js";
-import { DEFAULT_POLICY } from "../../scenario/compile/policies.js";
-import { ROLLOUT_KINDS } from "../../scenario/compile/workload.js";
-import { API_SERVER_DEFAULTS, SCENARIO_DEFAULTS } from "../../scenario/defaults.js";
-import type { ScenarioFile } from "../../scenario/scenario.js";
-import type { FailureInput } from "../../scenario/schema/failures.js";
-import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
-import type { RepairField, TimerName } from "./changes.js";
+import { SECOND } from "../../base/units/time.ts";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import type { ActorStep } from "../../cluster/model/manual-actions.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { policyNames } from "../../experiments/input/policy-choice.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { POLICY_REGISTRY } from "../../policies/registry.ts";
+import { DEFAULT_POLICY } from "../../scenario/compile/policies.ts";
+import { ROLLOUT_KINDS } from "../../scenario/compile/workload.ts";
+import { API_SERVER_DEFAULTS, SCENARIO_DEFAULTS } from "../../scenario/defaults.ts";
+import type { ScenarioFile } from "../../scenario/scenario.ts";
+import type { FailureInput } from "../../scenario/schema/failures.ts";
+import type { ScenarioSpec } from "../../scenario/schema/scenario.ts";
+import type { RepairField, TimerName } from "./changes.ts";
 
 export interface Changeable {
   readonly replications: number;

@@ -1,17 +1,17 @@
 /** Writes the changes made on the page into the files, so that the command line can reproduce them. */
 
-import { valueAt } from "../../base/units/plain-data.js";
-import { parseDuration, SECOND } from "../../base/units/time.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import { NO_FILES, withTexts } from "../../kube/read/texts.js";
-import { changedYaml, readFullYaml, writeYaml, type YamlChange } from "../../kube/read/yaml.js";
-import { patchedFiles } from "../../remedies/patch/unified-diff.js";
-import { DIRECTIVE } from "../../scenario/extends/merge.js";
-import { parseScenario } from "../../scenario/scenario.js";
-import { type Change, TIMERS } from "./changes.js";
-import { withProposals } from "./dossier/proposals.js";
-import type { Folder } from "./messages.js";
-import { scenariosFollowing } from "./values/consequences.js";
+import { valueAt } from "../../base/units/plain-data.ts";
+import { parseDuration, SECOND } from "../../base/units/time.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import { NO_FILES, withTexts } from "../../kube/read/texts.ts";
+import { changedYaml, readFullYaml, writeYaml, type YamlChange } from "../../kube/read/yaml.ts";
+import { patchedFiles } from "../../remedies/patch/unified-diff.ts";
+import { DIRECTIVE } from "../../scenario/extends/merge.ts";
+import { parseScenario } from "../../scenario/scenario.ts";
+import { type Change, TIMERS } from "./changes.ts";
+import { withProposals } from "./dossier/proposals.ts";
+import type { Folder } from "./messages.ts";
+import { scenariosFollowing } from "./values/consequences.ts";
 
 type Edit = Extract<Change, { readonly kind: "edit" }>;
 export type ScenarioChange = Exclude<Change, { readonly kind: "edit" | "patch" }>;

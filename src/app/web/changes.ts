@@ -1,9 +1,9 @@
 /** The changes that a user can make on the page, and their descriptions. */
 
-import { FAILURE_KINDS, type FailureKindName } from "../../base/failures/failure-kinds.js";
-import { counted } from "../../base/text-table.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { SECOND } from "../../base/units/time.js";
+import { FAILURE_KINDS, type FailureKindName } from "../../base/failures/failure-kinds.ts";
+import { counted } from "../../base/text-table.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { SECOND } from "../../base/units/time.ts";
 
 export type Change = ChangeBody & {
   /** The entry of `spec.clusters` whose workload, pod, timer or scheduler is meant. */

@@ -1,6 +1,6 @@
 /** Validates the settings of a run, which come from a form or from the address. */
-import { DURATION_LIMIT, isTooLong, parseDuration } from "../../base/units/time.js";
-import type { RunChoice } from "./messages.js";
+import { DURATION_LIMIT, isTooLong, parseDuration } from "../../base/units/time.ts";
+import type { RunChoice } from "./messages.ts";
 
 /** Returns a message for each invalid field. */
 export function choiceErrors({

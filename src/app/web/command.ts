@@ -1,8 +1,8 @@
 /** The command line that repeats what the page shows. */
 
-import { commandLine } from "../../base/command-line.js";
-import type { ExperimentHead } from "../../experiments/execution/kind.js";
-import { ALL_POLICIES, type RunChoice } from "./messages.js";
+import { commandLine } from "../../base/command-line.ts";
+import type { ExperimentHead } from "../../experiments/execution/kind.ts";
+import { ALL_POLICIES, type RunChoice } from "./messages.ts";
 
 /** `files` are the arguments that name the scenario, the study or the layouts. */
 export function commandOf(kind: ExperimentHead["kind"], files: readonly string[], choice: RunChoice): string {

@@ -6,10 +6,10 @@
  * "scale to 30" at 200 s, the value at 200 s is 30.
  */
 
-import { subjectIn } from "../../report/playback/clusters.js";
-import { forEachChange } from "../../report/playback/lanes.js";
-import type { Playback } from "../../report/playback/playback.js";
-import type { Changeable, ChangeableCluster, Reconfigured, ScalableWorkload } from "./changeable.js";
+import { subjectIn } from "../../report/playback/clusters.ts";
+import { forEachChange } from "../../report/playback/lanes.ts";
+import type { Playback } from "../../report/playback/playback.ts";
+import type { Changeable, ChangeableCluster, Reconfigured, ScalableWorkload } from "./changeable.ts";
 
 /** Without `seconds`, the values are those at the end of the run. */
 export function withCurrentValues(

@@ -1,5 +1,5 @@
 /** Compares the recordings of two runs to find the time at which they diverge. */
-import { type Recording, type States, tablesOf } from "../../base/playback/recording.js";
+import { type Recording, type States, tablesOf } from "../../base/playback/recording.ts";
 
 /** Returns the time of the first difference in seconds, or undefined if the recordings are identical. */
 export function divergenceTime(before: Recording, now: Recording): number | undefined {

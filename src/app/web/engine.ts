@@ -3,31 +3,31 @@
  * scenarios. It starts a pool of further workers for parallel runs, and those execute this same script.
  */
 
-import type { ShownError } from "./messages.js";
-import "./shims/install-math.js";
-import { present } from "../../base/assert.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import { errorText } from "../../experiments/runner/worker-messages.js";
-import { answerDossier } from "./dossier/answer.js";
-import { answerFixes } from "./fixes/answer.js";
-import { explainAt, inspectNode } from "./inspect.js";
-import { checkManifests, generateFromManifests } from "./manifests.js";
-import type { EngineOptions, EngineReply, EngineRequest } from "./messages.js";
-import { runFolder } from "./run.js";
-import { answerServices } from "./services/answer.js";
+import type { ShownError } from "./messages.ts";
+import "./shims/install-math.ts";
+import { present } from "../../base/assert.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import { errorText } from "../../experiments/runner/worker-messages.ts";
+import { answerDossier } from "./dossier/answer.ts";
+import { answerFixes } from "./fixes/answer.ts";
+import { explainAt, inspectNode } from "./inspect.ts";
+import { checkManifests, generateFromManifests } from "./manifests.ts";
+import type { EngineOptions, EngineReply, EngineRequest } from "./messages.ts";
+import { runFolder } from "./run.ts";
+import { answerServices } from "./services/answer.ts";
 import {
   outcomeOf,
   type PoolMessage,
   type PoolReply,
   type Simulation,
   setWorkerScript,
-} from "./shims/pool.js";
-import { currentFiles, setUserFiles } from "./shims/user-files.js";
-import { answerStudy } from "./study/answer.js";
-import { StepErrors } from "./study/step-errors.js";
-import { tableReadings } from "./table-readings.js";
-import { savedSources, sortedFiles } from "./tables.js";
-import { answerValues } from "./values/answer.js";
+} from "./shims/pool.ts";
+import { currentFiles, setUserFiles } from "./shims/user-files.ts";
+import { answerStudy } from "./study/answer.ts";
+import { StepErrors } from "./study/step-errors.ts";
+import { tableReadings } from "./table-readings.ts";
+import { savedSources, sortedFiles } from "./tables.ts";
+import { answerValues } from "./values/answer.ts";
 
 /**
  * The first message that the page sends to this worker. It carries the worker's own script, so that the

@@ -1,19 +1,19 @@
 /** Opens and runs an experiment with the code of the command line, and keeps the latest results. */
 
-import { type DisplayNames, displayed, displayNamesIn, withDisplayNames } from "../../base/display-names.js";
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import { parseDuration } from "../../base/units/time.js";
-import { evaluateInMemory } from "../../experiments/execution/in-memory.js";
-import type { Experiment, ExperimentEvaluation } from "../../experiments/execution/kind.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import { type ExperimentDetails, openExperiment } from "../experiments/open.js";
-import { changedFolder } from "./changed-scenario.js";
-import type { Change } from "./changes.js";
-import { choiceErrors } from "./choice-errors.js";
-import { ALL_POLICIES, type EngineOptions, type Folder, type RunChoice } from "./messages.js";
-import { stagedProgress } from "./progress.js";
-import { normalize } from "./shims/path.js";
-import { setUserFiles } from "./shims/user-files.js";
+import { type DisplayNames, displayed, displayNamesIn, withDisplayNames } from "../../base/display-names.ts";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import { parseDuration } from "../../base/units/time.ts";
+import { evaluateInMemory } from "../../experiments/execution/in-memory.ts";
+import type { Experiment, ExperimentEvaluation } from "../../experiments/execution/kind.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import { type ExperimentDetails, openExperiment } from "../experiments/open.ts";
+import { changedFolder } from "./changed-scenario.ts";
+import type { Change } from "./changes.ts";
+import { choiceErrors } from "./choice-errors.ts";
+import { ALL_POLICIES, type EngineOptions, type Folder, type RunChoice } from "./messages.ts";
+import { stagedProgress } from "./progress.ts";
+import { normalize } from "./shims/path.ts";
+import { setUserFiles } from "./shims/user-files.ts";
 
 export interface Evaluated extends Omit<ExperimentEvaluation<ExperimentDetails>, "write"> {
   /** The files that were read or changed, with the changes applied. */

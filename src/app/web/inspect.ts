@@ -1,12 +1,12 @@
 /** Answers questions about one run: why pods are Pending at a given time, and how each component sees a node. */
 
-import { assert, present } from "../../base/assert.js";
-import { SECOND } from "../../base/units/time.js";
-import { explanationsText } from "../../report/terminal/explanations.js";
-import { explainPendingAt, type InspectedRun, nodeViews } from "../../snapshot/queries/run-state.js";
-import { openFolder } from "./experiment.js";
-import type { EngineReply, RunReference } from "./messages.js";
-import { viewLanes } from "./view-lanes.js";
+import { assert, present } from "../../base/assert.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { explanationsText } from "../../report/terminal/explanations.ts";
+import { explainPendingAt, type InspectedRun, nodeViews } from "../../snapshot/queries/run-state.ts";
+import { openFolder } from "./experiment.ts";
+import type { EngineReply, RunReference } from "./messages.ts";
+import { viewLanes } from "./view-lanes.ts";
 
 /** The line width of explanations, in characters. */
 const WIDTH = 120;

@@ -1,17 +1,17 @@
 /** What the page does with manifests or a snapshot: it checks them, or generates a scenario from them. */
 
-import { commandLine } from "../../base/command-line.js";
-import { projectDisplayName, projectName } from "../../experiments/import/names.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import { NO_FILES, type TextFile, withTexts } from "../../kube/read/texts.js";
-import { checkReport } from "../../report/data/check.js";
-import { generateScenario } from "../../scenario/init/generate.js";
-import { parseSites } from "../../scenario/init/study/sites.js";
-import { checkOnce } from "../experiments/check.js";
-import { CHECK_SETTINGS_PATH, type Checked, type EngineOptions, type Generated } from "./messages.js";
-import type { Recipe } from "./study/messages.js";
-import { StepErrors } from "./study/step-errors.js";
-import { sortedFiles, topLevelPaths } from "./tables.js";
+import { commandLine } from "../../base/command-line.ts";
+import { projectDisplayName, projectName } from "../../experiments/import/names.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import { NO_FILES, type TextFile, withTexts } from "../../kube/read/texts.ts";
+import { checkReport } from "../../report/data/check.ts";
+import { generateScenario } from "../../scenario/init/generate.ts";
+import { parseSites } from "../../scenario/init/study/sites.ts";
+import { checkOnce } from "../experiments/check.ts";
+import { CHECK_SETTINGS_PATH, type Checked, type EngineOptions, type Generated } from "./messages.ts";
+import type { Recipe } from "./study/messages.ts";
+import { StepErrors } from "./study/step-errors.ts";
+import { sortedFiles, topLevelPaths } from "./tables.ts";
 
 const STAGES = {
   environments: "Checking each environment",

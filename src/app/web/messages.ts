@@ -1,20 +1,20 @@
 /** The messages between the web page and the Web Worker that runs the simulator. They contain plain data only. */
 
-import type { Assumption } from "../../base/assumption.js";
-import type { RepeatedTrials } from "../../check/types.js";
-import type { TextFile } from "../../kube/read/texts.js";
-import type { DifferenceData } from "../../report/data/chart-types.js";
-import type { CheckReport } from "../../report/data/check.js";
-import type { ReportData } from "../../report/data/report.js";
-import type { ShownRun } from "../../report/data/run-screen.js";
-import type { Lane, RunId, TimelineData } from "../../report/data/timeline-types.js";
-import type { Changeable } from "./changeable.js";
-import type { Change } from "./changes.js";
-import type { DossierReply, DossierRequest } from "./dossier/messages.js";
-import type { FixesReply, FixesRequest, FoundFixes } from "./fixes/messages.js";
-import type { ServicesReply, ServicesRequest } from "./services/messages.js";
-import type { FormStep, Recipe, StudyReply, StudyRequest } from "./study/messages.js";
-import type { ValuesReply, ValuesRequest } from "./values/messages.js";
+import type { Assumption } from "../../base/assumption.ts";
+import type { RepeatedTrials } from "../../check/types.ts";
+import type { TextFile } from "../../kube/read/texts.ts";
+import type { DifferenceData } from "../../report/data/chart-types.ts";
+import type { CheckReport } from "../../report/data/check.ts";
+import type { ReportData } from "../../report/data/report.ts";
+import type { ShownRun } from "../../report/data/run-screen.ts";
+import type { Lane, RunId, TimelineData } from "../../report/data/timeline-types.ts";
+import type { Changeable } from "./changeable.ts";
+import type { Change } from "./changes.ts";
+import type { DossierReply, DossierRequest } from "./dossier/messages.ts";
+import type { FixesReply, FixesRequest, FoundFixes } from "./fixes/messages.ts";
+import type { ServicesReply, ServicesRequest } from "./services/messages.ts";
+import type { FormStep, Recipe, StudyReply, StudyRequest } from "./study/messages.ts";
+import type { ValuesReply, ValuesRequest } from "./values/messages.ts";
 
 /** A scenario, a study or a folder of layouts, with all the files that it refers to. */
 export interface Folder {

@@ -3,8 +3,8 @@
  * engine and embeds the result (tools/build/opening-result.mjs). The simulator is deterministic, so the browser
  * would compute the same.
  */
-import type { TextFile } from "../../kube/read/texts.js";
-import type { RunRequest } from "./messages.js";
+import type { TextFile } from "../../kube/read/texts.ts";
+import type { RunRequest } from "./messages.ts";
 
 export const MAIN_EXAMPLE = "production-centre-lost";
 

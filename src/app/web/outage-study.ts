@@ -1,12 +1,12 @@
 /** Recognises the scenarios that the page runs under each failure unless the user chooses otherwise. */
 
-import { mean } from "../../engine/variates.js";
-import { kindOfFile } from "../../experiments/input/file-kind.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import { NO_FILES, withTexts } from "../../kube/read/texts.js";
-import { compile } from "../../scenario/compile/compile.js";
-import { parseScenario, type ScenarioFile } from "../../scenario/scenario.js";
-import type { Folder } from "./messages.js";
+import { mean } from "../../engine/variates.ts";
+import { kindOfFile } from "../../experiments/input/file-kind.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import { NO_FILES, withTexts } from "../../kube/read/texts.ts";
+import { compile } from "../../scenario/compile/compile.ts";
+import { parseScenario, type ScenarioFile } from "../../scenario/scenario.ts";
+import type { Folder } from "./messages.ts";
 
 /** If a run expects fewer failures than this, their rates are meant for the yearly availability. */
 const FAILURES_PER_RUN_MIN = 0.1;

@@ -1,8 +1,8 @@
 /** Words the progress of an experiment: which stage of how many is running, and what it has found so far. */
 
-import { counted } from "../../base/text-table.js";
-import type { InMemoryOptions } from "../../experiments/execution/in-memory.js";
-import { PENDING } from "../experiments/pending.js";
+import { counted } from "../../base/text-table.ts";
+import type { InMemoryOptions } from "../../experiments/execution/in-memory.ts";
+import { PENDING } from "../experiments/pending.ts";
 
 const STAGE_TEXTS: Readonly<Record<string, string>> = {
   [PENDING.placements]: "Trying other placements",

@@ -1,23 +1,23 @@
 /** Prepares one run of a scenario for the replay, and compares it with the same run before a change. */
 
-import { present } from "../../base/assert.js";
-import type { MetricRef } from "../../base/metrics/ranking.js";
-import type { CompactRun } from "../../base/metrics/replication.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import { failureOfRun } from "../../experiments/statistics/failure-runs.js";
-import type { RunReport } from "../../report/data/run.js";
-import { runLabel, type ShownRun } from "../../report/data/run-screen.js";
-import { timelineOf } from "../../report/data/timeline.js";
-import { runTimelineOf } from "../../report/data/timeline-run.js";
-import type { RunTimeline, TimeRange } from "../../report/data/timeline-types.js";
-import { type Side, whatIfDifference } from "../../report/data/what-if.js";
-import { openingSeconds } from "../../report/playback/moments.js";
-import { type Playback, playbackOf } from "../../report/playback/playback.js";
-import { poolPrices, type ScenarioDetails } from "../experiments/scenario.js";
-import { changesFailures } from "./changes.js";
-import { divergenceTime } from "./divergence.js";
-import { AFTER, BEFORE, type Replay, type RunRequest, type WhatIf } from "./messages.js";
-import { continuedRun, counterpartOf, pairedRun, turnsOf } from "./turns.js";
+import { present } from "../../base/assert.ts";
+import type { MetricRef } from "../../base/metrics/ranking.ts";
+import type { CompactRun } from "../../base/metrics/replication.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import { failureOfRun } from "../../experiments/statistics/failure-runs.ts";
+import type { RunReport } from "../../report/data/run.ts";
+import { runLabel, type ShownRun } from "../../report/data/run-screen.ts";
+import { timelineOf } from "../../report/data/timeline.ts";
+import { runTimelineOf } from "../../report/data/timeline-run.ts";
+import type { RunTimeline, TimeRange } from "../../report/data/timeline-types.ts";
+import { type Side, whatIfDifference } from "../../report/data/what-if.ts";
+import { openingSeconds } from "../../report/playback/moments.ts";
+import { type Playback, playbackOf } from "../../report/playback/playback.ts";
+import { poolPrices, type ScenarioDetails } from "../experiments/scenario.ts";
+import { changesFailures } from "./changes.ts";
+import { divergenceTime } from "./divergence.ts";
+import { AFTER, BEFORE, type Replay, type RunRequest, type WhatIf } from "./messages.ts";
+import { continuedRun, counterpartOf, pairedRun, turnsOf } from "./turns.ts";
 
 export function replayOf(
   now: ScenarioDetails,

@@ -1,28 +1,28 @@
 /** Runs an experiment, and converts its results to the data that the page shows. */
 
-import { displayNamesIn } from "../../base/display-names.js";
-import { labelsOf } from "../../experiments/execution/study-plan.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import { kindOfFile } from "../../experiments/input/file-kind.js";
-import { openStudyFile } from "../../experiments/input/open-study.js";
-import { NO_FILES, withTexts } from "../../kube/read/texts.js";
-import { etcdReport } from "../../report/data/etcd.js";
-import { layoutsReport } from "../../report/data/layouts.js";
-import type { ReportData } from "../../report/data/report.js";
-import { studyReport } from "../../report/data/study.js";
-import { parseScenario } from "../../scenario/scenario.js";
-import { type ScenarioDetails, scenarioReport } from "../experiments/scenario.js";
-import { type Changeable, changeableOf } from "./changeable.js";
-import { changedFolder } from "./changed-scenario.js";
-import { changesFailures, changeText } from "./changes.js";
-import { commandOf, fileArgument } from "./command.js";
-import { type Evaluated, evaluate } from "./experiment.js";
-import { foundFixesOf } from "./fixes/found.js";
-import type { EngineOptions, RunRequest, RunResult } from "./messages.js";
-import { isOutageStudy } from "./outage-study.js";
-import { replayOf } from "./replay.js";
-import { savedPrices } from "./saved-prices.js";
-import { setUserFiles } from "./shims/user-files.js";
+import { displayNamesIn } from "../../base/display-names.ts";
+import { labelsOf } from "../../experiments/execution/study-plan.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import { kindOfFile } from "../../experiments/input/file-kind.ts";
+import { openStudyFile } from "../../experiments/input/open-study.ts";
+import { NO_FILES, withTexts } from "../../kube/read/texts.ts";
+import { etcdReport } from "../../report/data/etcd.ts";
+import { layoutsReport } from "../../report/data/layouts.ts";
+import type { ReportData } from "../../report/data/report.ts";
+import { studyReport } from "../../report/data/study.ts";
+import { parseScenario } from "../../scenario/scenario.ts";
+import { type ScenarioDetails, scenarioReport } from "../experiments/scenario.ts";
+import { type Changeable, changeableOf } from "./changeable.ts";
+import { changedFolder } from "./changed-scenario.ts";
+import { changesFailures, changeText } from "./changes.ts";
+import { commandOf, fileArgument } from "./command.ts";
+import { type Evaluated, evaluate } from "./experiment.ts";
+import { foundFixesOf } from "./fixes/found.ts";
+import type { EngineOptions, RunRequest, RunResult } from "./messages.ts";
+import { isOutageStudy } from "./outage-study.ts";
+import { replayOf } from "./replay.ts";
+import { savedPrices } from "./saved-prices.ts";
+import { setUserFiles } from "./shims/user-files.ts";
 
 export async function runFolder(request: RunRequest, options: EngineOptions): Promise<RunResult> {
   const { changes } = request;

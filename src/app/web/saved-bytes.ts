@@ -4,9 +4,9 @@
  */
 import { strFromU8, strToU8, unzipSync, zipSync } from "fflate";
 import { writeXlsx } from "hucre/xlsx";
-import { present } from "../../base/assert.js";
-import { BREAK_IN_CELL, unquoted, writtenCells } from "../../base/csv-text.js";
-import type { TextFile } from "../../kube/read/texts.js";
+import { present } from "../../base/assert.ts";
+import { BREAK_IN_CELL, unquoted, writtenCells } from "../../base/csv-text.ts";
+import type { TextFile } from "../../kube/read/texts.ts";
 
 /** ZIP stores local times. A date without an offset is parsed as local time, so it gives the same bytes in every time zone. */
 export const MODIFIED_AT = "1980-01-01T00:00:00";

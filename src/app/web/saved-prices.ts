@@ -1,14 +1,14 @@
 /** Reduces the price sheets that the page saves with a scenario to what is read of them, in the way of a job. */
-import { present } from "../../base/assert.js";
-import { textAt } from "../../base/units/plain-data.js";
-import { maskedTable } from "../../experiments/execution/job/masked-files.js";
-import { type Reading, type Texts, withReadParts } from "../../experiments/execution/job/read-parts.js";
-import { PRICES, readPrices } from "../../kube/read/prices.js";
-import { Problems } from "../../kube/read/problems.js";
-import { tableText } from "../../kube/read/table-file.js";
-import type { TextFile } from "../../kube/read/texts.js";
-import { readFullYaml } from "../../kube/read/yaml.js";
-import { pathBeside } from "../../scenario/paths.js";
+import { present } from "../../base/assert.ts";
+import { textAt } from "../../base/units/plain-data.ts";
+import { maskedTable } from "../../experiments/execution/job/masked-files.ts";
+import { type Reading, type Texts, withReadParts } from "../../experiments/execution/job/read-parts.ts";
+import { PRICES, readPrices } from "../../kube/read/prices.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { tableText } from "../../kube/read/table-file.ts";
+import type { TextFile } from "../../kube/read/texts.ts";
+import { readFullYaml } from "../../kube/read/yaml.ts";
+import { pathBeside } from "../../scenario/paths.ts";
 
 /** Returns those of the files that a scenario among them names as its prices. */
 export function savedPrices(files: readonly TextFile[]): TextFile[] {

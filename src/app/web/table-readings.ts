@@ -1,22 +1,22 @@
 /** Finds the ways in which an opened workbook, or a table in a code page, can be read. The page lets the user choose. */
 import { readXlsx } from "hucre/xlsx";
-import { decodeText } from "../../base/units/text.js";
-import { FORECAST } from "../../kube/read/forecast.js";
-import { PRICES } from "../../kube/read/prices.js";
-import { NO_FILES, type TextFile, withTexts } from "../../kube/read/texts.js";
-import { undecodedError } from "../../kube/read/undecoded.js";
-import { isWorkbook } from "../../kube/read/workbooks.js";
+import { decodeText } from "../../base/units/text.ts";
+import { FORECAST } from "../../kube/read/forecast.ts";
+import { PRICES } from "../../kube/read/prices.ts";
+import { NO_FILES, type TextFile, withTexts } from "../../kube/read/texts.ts";
+import { undecodedError } from "../../kube/read/undecoded.ts";
+import { isWorkbook } from "../../kube/read/workbooks.ts";
 import {
   damagedWorkbook,
   excerptWithinLimit,
   unpackedWorkbook,
   type WorkbookError,
   XLSX_OPTIONS,
-} from "../../kube/read/xlsx.js";
-import type { Parts } from "../../kube/read/xlsx-excerpt.js";
-import { type HeaderOf, type SheetTable, sheetTables } from "../../kube/read/xlsx-sheets.js";
-import { hasServiceColumns, isTable, SERVICES } from "../../scenario/init/table/table-files.js";
-import type { TableReading, TableReadings } from "./messages.js";
+} from "../../kube/read/xlsx.ts";
+import type { Parts } from "../../kube/read/xlsx-excerpt.ts";
+import { type HeaderOf, type SheetTable, sheetTables } from "../../kube/read/xlsx-sheets.ts";
+import { hasServiceColumns, isTable, SERVICES } from "../../scenario/init/table/table-files.ts";
+import type { TableReading, TableReadings } from "./messages.ts";
 
 /** The encodings in which spreadsheets save CSV. UTF-8 comes first, with its error, so that the user has to choose. */
 const ENCODINGS: ReadonlyMap<string, string> = new Map([

@@ -1,9 +1,9 @@
 /** Finds the tables of services among the files that the user has opened. */
-import { NO_FILES, type TextFile, withTexts } from "../../kube/read/texts.js";
-import { parseSites } from "../../scenario/init/study/sites.js";
-import { withReadCells } from "../../scenario/init/table/read-cells.js";
-import { hasServiceColumns, isTable } from "../../scenario/init/table/table-files.js";
-import { CHECK_SETTINGS_FILE, type Tables } from "./messages.js";
+import { NO_FILES, type TextFile, withTexts } from "../../kube/read/texts.ts";
+import { parseSites } from "../../scenario/init/study/sites.ts";
+import { withReadCells } from "../../scenario/init/table/read-cells.ts";
+import { hasServiceColumns, isTable } from "../../scenario/init/table/table-files.ts";
+import { CHECK_SETTINGS_FILE, type Tables } from "./messages.ts";
 
 /** A folder can hold other spreadsheets, such as prices, so the header decides there. */
 export function sortedFiles(

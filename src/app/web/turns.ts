@@ -5,8 +5,8 @@
  * If the user also powers off zone c, they are "outage and manual-1" and "zone b lost". Run 3 then continues as run 2.
  */
 
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
 
 export type Turn = Pick<FailureModel, "name"> & Partial<Pick<FailureModel, "isAdded" | "occurrence">>;
 

@@ -1,9 +1,9 @@
 /** Turns the components' views of a node into lanes on the common scale of health. */
-import { SECOND } from "../../base/units/time.js";
-import { NODE_VIEW_COLUMNS, nodeViewCells } from "../../cluster/node-views/node-view-text.js";
-import type { NodeView } from "../../cluster/node-views/node-views.js";
-import type { Health } from "../../report/data/report.js";
-import type { Lane } from "../../report/data/timeline-types.js";
+import { SECOND } from "../../base/units/time.ts";
+import { NODE_VIEW_COLUMNS, nodeViewCells } from "../../cluster/node-views/node-view-text.ts";
+import type { NodeView } from "../../cluster/node-views/node-views.ts";
+import type { Health } from "../../report/data/report.ts";
+import type { Lane } from "../../report/data/timeline-types.ts";
 
 /** How healthy the node looks to each component. */
 const HEALTH: Readonly<Record<(typeof NODE_VIEW_COLUMNS)[number], (view: NodeView) => Health>> = {

@@ -1,6 +1,6 @@
 import { zipSync } from "fflate";
-import type { TextFile } from "../../kube/read/texts.js";
-import { MODIFIED_AT, savedBytes } from "./saved-bytes.js";
+import type { TextFile } from "../../kube/read/texts.ts";
+import { MODIFIED_AT, savedBytes } from "./saved-bytes.ts";
 
 /** Packs the files into an uncompressed ZIP archive. The same files always give the same bytes. */
 export async function zipOf(files: readonly TextFile[]): Promise<Uint8Array<ArrayBuffer>> {

@@ -10,19 +10,19 @@
  */
 
 import { range } from "d3-array";
-import type { CompactRun } from "../../base/metrics/replication.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import type { Version } from "../../experiments/input/derived-scenario.js";
-import { concurrently } from "../../experiments/runner/concurrency.js";
-import { REQUIREMENTS } from "../../outages/types.js";
-import type { Objective } from "../../scenario/objectives.js";
-import { isMissed } from "../judgement/judge.js";
-import type { VersionResults } from "../version-results.js";
-import { turnCountOf, turnsOf } from "./failure-runs.js";
-import { isOnEveryRun, missesIn } from "./misses.js";
-import type { SubjectMiss } from "./risks.js";
-import { resultsOfRun, type TrialSimulator, type TrialUse, withOnlyTurn } from "./trial-simulator.js";
-import type { TrialOptions } from "./trials.js";
+import type { CompactRun } from "../../base/metrics/replication.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import type { Version } from "../../experiments/input/derived-scenario.ts";
+import { concurrently } from "../../experiments/runner/concurrency.ts";
+import { REQUIREMENTS } from "../../outages/types.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import { isMissed } from "../judgement/judge.ts";
+import type { VersionResults } from "../version-results.ts";
+import { turnCountOf, turnsOf } from "./failure-runs.ts";
+import { isOnEveryRun, missesIn } from "./misses.ts";
+import type { SubjectMiss } from "./risks.ts";
+import { resultsOfRun, type TrialSimulator, type TrialUse, withOnlyTurn } from "./trial-simulator.ts";
+import type { TrialOptions } from "./trials.ts";
 
 export interface OwnRunBaseline {
   /** One for each round. */

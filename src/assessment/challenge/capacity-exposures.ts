@@ -1,12 +1,12 @@
 /** Finds the exposures that come from a lack of capacity: before the failure, for the replacements, or among the survivors. */
 
-import { present } from "../../base/assert.js";
-import type { LossShortage } from "../../placement/sampling/shortages.js";
-import type { MovableWorkload } from "../../placement/sampling/started-cluster.js";
-import type { Topology } from "../../topology/topology.js";
-import { type CpuSizes, mostCrowded } from "./crowding.js";
-import { type PlaceExposure, type ScreenedCluster, WEIGHTS } from "./exposures.js";
-import { isPartition, placeOfLoss } from "./places.js";
+import { present } from "../../base/assert.ts";
+import type { LossShortage } from "../../placement/sampling/shortages.ts";
+import type { MovableWorkload } from "../../placement/sampling/started-cluster.ts";
+import type { Topology } from "../../topology/topology.ts";
+import { type CpuSizes, mostCrowded } from "./crowding.ts";
+import { type PlaceExposure, type ScreenedCluster, WEIGHTS } from "./exposures.ts";
+import { isPartition, placeOfLoss } from "./places.ts";
 
 /** Each place takes a pass over all pods, so only those with the most pods are screened for crowding. */
 const CROWDING_PLACES_MAX = 8;

@@ -5,14 +5,14 @@
  * that recovers in six minutes decides "the worst run recovers within three minutes", but not "the mean is below three".
  */
 
-import type { ClusterState } from "../../base/metrics/cluster-state.js";
-import { isMissed } from "../judgement/judge.js";
-import { judgeResults } from "../judgement/judge-scenario.js";
-import { fails } from "../label.js";
-import type { VersionResults } from "../version-results.js";
-import type { ChosenRun } from "./chosen-runs.js";
-import { isOnEveryRun, measuredMiss } from "./misses.js";
-import type { MeasuredMiss, SubjectMiss } from "./risks.js";
+import type { ClusterState } from "../../base/metrics/cluster-state.ts";
+import { isMissed } from "../judgement/judge.ts";
+import { judgeResults } from "../judgement/judge-scenario.ts";
+import { fails } from "../label.ts";
+import type { VersionResults } from "../version-results.ts";
+import type { ChosenRun } from "./chosen-runs.ts";
+import { isOnEveryRun, measuredMiss } from "./misses.ts";
+import type { MeasuredMiss, SubjectMiss } from "./risks.ts";
 
 export interface CertainFail {
   readonly missed: MeasuredMiss;

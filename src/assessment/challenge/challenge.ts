@@ -22,25 +22,25 @@
  * `seatrial merge` judges it with the runs of all shards without simulating anything.
  */
 
-import { present } from "../../base/assert.js";
-import type { CompactRun } from "../../base/metrics/replication.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import type { PolicyModel } from "../../cluster/model/model.js";
-import type { Version } from "../../experiments/input/derived-scenario.js";
-import type { LossKind } from "../../outages/loss-kinds.js";
-import { sourceEntries } from "../../scenario/rendered-sources.js";
-import type { AssessedScenario, AssessOptions } from "../assessed-scenario.js";
-import type { TriedPolicy } from "../choice/loss-trials.js";
-import type { ChallengeDepth } from "../depth.js";
-import { doubtsAbout } from "../doubts/table.js";
-import { missingChallenge, type Reason } from "../judgement/reasons.js";
-import type { CertainFail } from "./certain-fail.js";
-import type { ChosenRun } from "./chosen-runs.js";
-import { policyErrorOf } from "./policy-errors.js";
-import type { PlacementFindings } from "./risks.js";
-import { canChallenge, coverageOf, lacksFixedTimes, statesToTry } from "./scope.js";
-import { SearchProgress } from "./search-progress.js";
-import { type WitnessBases, witnessBases } from "./witness-scenario.js";
+import { present } from "../../base/assert.ts";
+import type { CompactRun } from "../../base/metrics/replication.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import type { PolicyModel } from "../../cluster/model/model.ts";
+import type { Version } from "../../experiments/input/derived-scenario.ts";
+import type { LossKind } from "../../outages/loss-kinds.ts";
+import { sourceEntries } from "../../scenario/rendered-sources.ts";
+import type { AssessedScenario, AssessOptions } from "../assessed-scenario.ts";
+import type { TriedPolicy } from "../choice/loss-trials.ts";
+import type { ChallengeDepth } from "../depth.ts";
+import { doubtsAbout } from "../doubts/table.ts";
+import { missingChallenge, type Reason } from "../judgement/reasons.ts";
+import type { CertainFail } from "./certain-fail.ts";
+import type { ChosenRun } from "./chosen-runs.ts";
+import { policyErrorOf } from "./policy-errors.ts";
+import type { PlacementFindings } from "./risks.ts";
+import { canChallenge, coverageOf, lacksFixedTimes, statesToTry } from "./scope.ts";
+import { SearchProgress } from "./search-progress.ts";
+import { type WitnessBases, witnessBases } from "./witness-scenario.ts";
 
 /** The result of a challenge. It is plain data, which a shard stores. */
 export interface ChallengeRecord {
@@ -82,7 +82,7 @@ export async function challengeScenario(
   if (!canChallenge(version) && !hasDoubts && statesToTry(spec, version).length === 0) return emptyRecord;
 
   // This module loads the simulator, which the main thread otherwise does not need.
-  const { challengeInAllStates } = await import("../states/search.js");
+  const { challengeInAllStates } = await import("../states/search.ts");
   const isOneOfSeveral = subject.compiled.policies.length > 1;
   const onProgress = progressOf?.(isOneOfSeveral ? `${policy.name} on other placements` : "other placements");
   const isCovered = coverageOf(version);
@@ -108,7 +108,7 @@ export async function challengeScenario(
     const risks =
       sourceEntries(spec).length === 0
         ? findings.risks
-        : await (await import("./traced-fixes.js")).withTracedFixes(findings.risks, opened);
+        : await (await import("./traced-fixes.ts")).withTracedFixes(findings.risks, opened);
     return {
       ...emptyRecord,
       findings: { ...findings, risks },
@@ -142,7 +142,7 @@ export async function assessUnderOtherLosses(
   const { opened, version, policy, known } = underItsPolicy(subject);
   const candidate = name ?? policy.name;
   if (kinds.length === 0) return { policy: candidate, trials: [] };
-  const { tryOtherLosses } = await import("./other-losses.js");
+  const { tryOtherLosses } = await import("./other-losses.ts");
   const onProgress = progressOf?.(`${candidate} under other losses`);
   const progress = onProgress && new SearchProgress(onProgress);
   try {

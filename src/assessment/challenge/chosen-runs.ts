@@ -4,8 +4,8 @@
  * row in the run tables, and a recording only if it is part of a scenario's own verdict.
  */
 
-import type { CompactRun } from "../../base/metrics/replication.js";
-import type { ScenarioFields } from "../../scenario/schema/scenario.js";
+import type { CompactRun } from "../../base/metrics/replication.ts";
+import type { ScenarioFields } from "../../scenario/schema/scenario.ts";
 
 export interface ChosenRun {
   readonly failure: string;

@@ -5,14 +5,14 @@
  * `web` keeps two of its three pods. Without a load model, they meet an RTO, but not an objective on the time to full capacity.
  */
 
-import { hasTrait } from "../../base/failures/failure-kinds.js";
-import { namePattern } from "../../base/name-pattern.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { CountedPods } from "../../placement/sampling/races.js";
-import type { MovableWorkload } from "../../placement/sampling/started-cluster.js";
-import type { Objective } from "../../scenario/objectives.js";
-import { mayStayPending } from "../judgement/required-recovery.js";
-import type { VitalPods } from "./pod-groups.js";
+import { hasTrait } from "../../base/failures/failure-kinds.ts";
+import { namePattern } from "../../base/name-pattern.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { CountedPods } from "../../placement/sampling/races.ts";
+import type { MovableWorkload } from "../../placement/sampling/started-cluster.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import { mayStayPending } from "../judgement/required-recovery.ts";
+import type { VitalPods } from "./pod-groups.ts";
 
 /** The metrics that a pod changes by staying Pending, even if it carries no load. */
 export const PENDING_METRICS: readonly string[] = [

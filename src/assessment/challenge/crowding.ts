@@ -9,12 +9,12 @@
  */
 
 import { greatest, sum } from "d3-array";
-import { present } from "../../base/assert.js";
-import { milliValue } from "../../base/units/quantity.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { PodLayout } from "../../placement/sampling/placer.js";
-import type { MovableWorkload } from "../../placement/sampling/started-cluster.js";
-import { podRequestsOf } from "../../policies/framework/pod-requests.js";
+import { present } from "../../base/assert.ts";
+import { milliValue } from "../../base/units/quantity.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { PodLayout } from "../../placement/sampling/placer.ts";
+import type { MovableWorkload } from "../../placement/sampling/started-cluster.ts";
+import { podRequestsOf } from "../../policies/framework/pod-requests.ts";
 
 /** In millicores, by name. */
 export interface CpuSizes {

@@ -8,13 +8,13 @@
  * `db`, which it needs, at 161 s. Only `db` has outlasted the bound, so only its exposure is blamed.
  */
 
-import type { CompactRun } from "../../base/metrics/replication.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { REQUEST_METRICS } from "../judgement/requirements.js";
-import { PENDING_METRICS } from "./counted-pods.js";
-import { isSerious, type PlaceExposure } from "./exposures.js";
-import type { SubjectMiss } from "./risks.js";
-import type { TrialResult } from "./trials.js";
+import type { CompactRun } from "../../base/metrics/replication.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { REQUEST_METRICS } from "../judgement/requirements.ts";
+import { PENDING_METRICS } from "./counted-pods.ts";
+import { isSerious, type PlaceExposure } from "./exposures.ts";
+import type { SubjectMiss } from "./risks.ts";
+import type { TrialResult } from "./trials.ts";
 
 /** Returns the heaviest first. If the causes name no suspect, the heaviest is blamed, so that no miss goes unreported. */
 export function culpritsOf(

@@ -3,8 +3,8 @@
  * An entry point turns an interrupt into `undefined` with {@link unlessStopped}.
  */
 
-import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
-import type { RunOutcome } from "../../experiments/runner/runs.js";
+import { keepingWorkers } from "../../experiments/runner/idle-workers.ts";
+import type { RunOutcome } from "../../experiments/runner/runs.ts";
 
 /** The command was interrupted. */
 export class ChallengeStopped extends Error {}

@@ -15,9 +15,9 @@
  * screening.ts lists the functions that find each kind. The kinds themselves are in outages/placement-kinds.ts.
  */
 
-import type { ExposureKind } from "../../outages/placement-kinds.js";
-import type { PodLayout } from "../../placement/sampling/placer.js";
-import type { Division } from "./places.js";
+import type { ExposureKind } from "../../outages/placement-kinds.ts";
+import type { PodLayout } from "../../placement/sampling/placer.ts";
+import type { Division } from "./places.ts";
 
 export interface PlaceExposure {
   /** Exposures with the same key are compared by their amounts, whichever placement has them. */

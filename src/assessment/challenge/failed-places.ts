@@ -1,13 +1,13 @@
 /** Translates the targets of a failure into the places that it takes, and into the `scope` with which a file names them. */
 
-import type { FailureTarget } from "../../base/failures/targets.js";
-import { placeText, termFor } from "../../base/topology-terms.js";
-import { nodesOf } from "../../cluster/failures/failure-targets.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import type { Model } from "../../cluster/model/model.js";
-import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../kube/api/well-known.js";
-import type { FailureInput } from "../../scenario/schema/failures.js";
-import { LABEL_RACK } from "../../topology/topology.js";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import { placeText, termFor } from "../../base/topology-terms.ts";
+import { nodesOf } from "../../cluster/failures/failure-targets.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../kube/api/well-known.ts";
+import type { FailureInput } from "../../scenario/schema/failures.ts";
+import { LABEL_RACK } from "../../topology/topology.ts";
 
 export interface FailedPlace {
   /** In the user's terms, such as `centre a` or `zone a`. */

@@ -10,18 +10,18 @@
  * over only these two.
  */
 
-import type { FailureTarget } from "../../base/failures/targets.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { listText } from "../../base/words.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import { failuresWith } from "../../cluster/model/failures.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { PodLayout } from "../../placement/sampling/placer.js";
-import type { FailureInput } from "../../scenario/schema/failures.js";
-import { type FailedPlace, isPlain, placesOf, placesTakenBy } from "./failed-places.js";
-import { overlapping } from "./failure-runs.js";
-import { machineFamilies, machineKindOf } from "./machine-families.js";
-import type { Division } from "./places.js";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { listText } from "../../base/words.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import { failuresWith } from "../../cluster/model/failures.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { PodLayout } from "../../placement/sampling/placer.ts";
+import type { FailureInput } from "../../scenario/schema/failures.ts";
+import { type FailedPlace, isPlain, placesOf, placesTakenBy } from "./failed-places.ts";
+import { overlapping } from "./failure-runs.ts";
+import { machineFamilies, machineKindOf } from "./machine-families.ts";
+import type { Division } from "./places.ts";
 
 /** A failure of the scenario, with the targets that a placement calls for. */
 export interface AimedFailure {

@@ -6,23 +6,23 @@
  * pods of `web` can be in one centre of a new cluster, it is "spread over zones".
  */
 
-import { present } from "../../base/assert.js";
-import { nameText } from "../../base/words.js";
-import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
-import type { ExposureKind } from "../../outages/placement-kinds.js";
-import { ChangeSet, caveatsOf } from "../../remedies/fixes/change-set.js";
-import { EditedFiles } from "../../remedies/fixes/files.js";
-import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
-import { FIXES } from "../../remedies/fixes/table.js";
-import { FIX_RANKS, type Remedies, textOf } from "../../remedies/list/remedy.js";
-import { SWITCH_BACK, UNDO_SCALE_DOWN } from "../../remedies/list/risks.js";
-import { needsOf } from "../fixes/needs.js";
-import { kindOfMetric } from "../judgement/harm-kind.js";
-import type { VersionResults } from "../version-results.js";
-import { poolLimitNeeds, raisesMinimumInVain } from "./futile-fixes.js";
-import type { PlacementSearch } from "./placements.js";
-import type { PlacementFindings, RiskFix, SubjectMiss } from "./risks.js";
-import { mergedRisks, type RiskEvidence } from "./witnessed-risks.js";
+import { present } from "../../base/assert.ts";
+import { nameText } from "../../base/words.ts";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.ts";
+import type { ExposureKind } from "../../outages/placement-kinds.ts";
+import { ChangeSet, caveatsOf } from "../../remedies/fixes/change-set.ts";
+import { EditedFiles } from "../../remedies/fixes/files.ts";
+import type { DiagnosedNeed } from "../../remedies/fixes/fix.ts";
+import { FIXES } from "../../remedies/fixes/table.ts";
+import { FIX_RANKS, type Remedies, textOf } from "../../remedies/list/remedy.ts";
+import { SWITCH_BACK, UNDO_SCALE_DOWN } from "../../remedies/list/risks.ts";
+import { needsOf } from "../fixes/needs.ts";
+import { kindOfMetric } from "../judgement/harm-kind.ts";
+import type { VersionResults } from "../version-results.ts";
+import { poolLimitNeeds, raisesMinimumInVain } from "./futile-fixes.ts";
+import type { PlacementSearch } from "./placements.ts";
+import type { PlacementFindings, RiskFix, SubjectMiss } from "./risks.ts";
+import { mergedRisks, type RiskEvidence } from "./witnessed-risks.ts";
 
 const ROLE_KINDS: readonly ExposureKind[] = ["primary", "standby", "syncCopies"];
 

@@ -6,13 +6,13 @@
  * `minReplicas` of 13 changes nothing, and one of 22 only adds Pending pods. The pools must grow.
  */
 
-import { isPending } from "../../base/metrics/bad-states.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { firstFailureUs } from "../../outages/recovery-time.js";
-import type { EditedFiles } from "../../remedies/fixes/files.js";
-import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
-import { autoscalerOf } from "../../remedies/manifests/targets.js";
+import { isPending } from "../../base/metrics/bad-states.ts";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { firstFailureUs } from "../../outages/recovery-time.ts";
+import type { EditedFiles } from "../../remedies/fixes/files.ts";
+import type { DiagnosedNeed } from "../../remedies/fixes/fix.ts";
+import { autoscalerOf } from "../../remedies/manifests/targets.ts";
 
 /** Returns a need for more nodes if the pools' `max` kept pods of the subject Pending even before the failure. */
 export function poolLimitNeeds(needs: readonly DiagnosedNeed[]): DiagnosedNeed[] {

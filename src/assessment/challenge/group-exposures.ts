@@ -1,8 +1,8 @@
 /** Finds the exposures of the groups of pods that must not be lost together (pod-groups.ts). */
 
-import type { PodLayout } from "../../placement/sampling/placer.js";
-import { type PlaceExposure, type ScreenedCluster, WEIGHTS } from "./exposures.js";
-import type { VitalPods } from "./pod-groups.js";
+import type { PodLayout } from "../../placement/sampling/placer.ts";
+import { type PlaceExposure, type ScreenedCluster, WEIGHTS } from "./exposures.ts";
+import type { VitalPods } from "./pod-groups.ts";
 
 /** A group that the loss of a place leaves with too few pods. */
 interface StoppedGroup {

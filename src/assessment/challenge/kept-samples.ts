@@ -5,8 +5,8 @@
  * challenged under the loss of centre a, and then under the loss of each centre. Both searches screen the same samples.
  */
 
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import type { LostNodes, SamplingResult, SamplingTask } from "../../placement/sampling/task.js";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import type { LostNodes, SamplingResult, SamplingTask } from "../../placement/sampling/task.ts";
 
 interface KeptSampling {
   readonly task: SamplingTask;

@@ -5,10 +5,10 @@
  * `--each-failure` or `--survive`, the user asks a new question about that file, and it gets its challenge.
  */
 
-import type { ExperimentInputOptions } from "../../experiments/input/options.js";
-import type { Scenario } from "../../scenario/schema/scenario.js";
-import { missingChallenge, type Reason } from "../judgement/reasons.js";
-import { isWitness } from "./witness-scenario.js";
+import type { ExperimentInputOptions } from "../../experiments/input/options.ts";
+import type { Scenario } from "../../scenario/schema/scenario.ts";
+import { missingChallenge, type Reason } from "../judgement/reasons.ts";
+import { isWitness } from "./witness-scenario.ts";
 
 /** For `seatrial run` and `seatrial compare`. */
 export function omissionOfScenario(

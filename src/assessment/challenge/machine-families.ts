@@ -7,15 +7,15 @@
  */
 
 import { greatest } from "d3-array";
-import { assert, present } from "../../base/assert.js";
-import { placeText } from "../../base/topology-terms.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import { failuresWith } from "../../cluster/model/failures.js";
-import type { Model } from "../../cluster/model/model.js";
-import { LABEL_HOSTNAME } from "../../kube/api/well-known.js";
-import { LABEL_RACK, type Topology } from "../../topology/topology.js";
-import { isPlain } from "./failed-places.js";
-import type { FailureFamily } from "./failure-families.js";
+import { assert, present } from "../../base/assert.ts";
+import { placeText } from "../../base/topology-terms.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import { failuresWith } from "../../cluster/model/failures.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { LABEL_HOSTNAME } from "../../kube/api/well-known.ts";
+import { LABEL_RACK, type Topology } from "../../topology/topology.ts";
+import { isPlain } from "./failed-places.ts";
+import type { FailureFamily } from "./failure-families.ts";
 
 const MACHINE_KINDS = ["rack", "node"] as const;
 

@@ -1,9 +1,9 @@
 /** Reads from the results of a run which objectives it has missed. */
 
-import { failedIn } from "../../base/metrics/causes.js";
-import type { Objective } from "../../scenario/objectives.js";
-import type { VersionResults } from "../version-results.js";
-import type { MeasuredMiss, SubjectMiss } from "./risks.js";
+import { failedIn } from "../../base/metrics/causes.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import type { VersionResults } from "../version-results.ts";
+import type { MeasuredMiss, SubjectMiss } from "./risks.ts";
 
 /** A failure that causes a smaller fraction of the failed requests is not named as the reason of a miss. */
 const BLAMED_FRACTION_MIN = 0.02;

@@ -5,16 +5,16 @@
  * own. For example, a scenario isolates centre a at `5m`, and the derived one also isolates b and c at `5m`, each in runs of its own.
  */
 
-import { present } from "../../base/assert.js";
-import { partsOfName, standardName } from "../../base/failures/occurrence-names.js";
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import { failuresWith } from "../../cluster/model/failures.js";
-import type { Model, ScenarioModel } from "../../cluster/model/model.js";
-import { failuresToTry } from "../../outages/each-failure.js";
-import { type LossKind, survivalOf } from "../../outages/loss-kinds.js";
-import { BEFORE_FAILURE_US, settlingUs } from "../../outages/settling.js";
-import { turnCountOf, turnsOf } from "./failure-runs.js";
+import { present } from "../../base/assert.ts";
+import { partsOfName, standardName } from "../../base/failures/occurrence-names.ts";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import { failuresWith } from "../../cluster/model/failures.ts";
+import type { Model, ScenarioModel } from "../../cluster/model/model.ts";
+import { failuresToTry } from "../../outages/each-failure.ts";
+import { type LossKind, survivalOf } from "../../outages/loss-kinds.ts";
+import { BEFORE_FAILURE_US, settlingUs } from "../../outages/settling.ts";
+import { turnCountOf, turnsOf } from "./failure-runs.ts";
 
 export interface MovedFailures {
   readonly compiled: ScenarioModel;

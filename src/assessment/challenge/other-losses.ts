@@ -7,25 +7,25 @@
  * the results of two candidates.
  */
 
-import { present } from "../../base/assert.js";
-import type { CompactRun } from "../../base/metrics/replication.js";
-import type { Model, ScenarioModel } from "../../cluster/model/model.js";
-import type { Version } from "../../experiments/input/derived-scenario.js";
-import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
-import { concurrently } from "../../experiments/runner/concurrency.js";
-import { scenarioPlan } from "../../experiments/runner/experiment.js";
-import { runPlan } from "../../experiments/runner/runner.js";
-import { heldRun, planRuns } from "../../experiments/runner/runs.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { LossKind } from "../../outages/loss-kinds.js";
-import type { LossTrial, LostPods } from "../choice/loss-trials.js";
-import { versionResults } from "../version-results.js";
-import { resultOfTrial, unlessStopped } from "./errors.js";
-import { turnsOf } from "./failure-runs.js";
-import { isOfMachines, type MovedFailures, movedToEachPlace } from "./moved-failures.js";
-import { searchPlacements } from "./placements.js";
-import type { TrialOptions } from "./trials.js";
-import { worseRuns } from "./worse-runs.js";
+import { present } from "../../base/assert.ts";
+import type { CompactRun } from "../../base/metrics/replication.ts";
+import type { Model, ScenarioModel } from "../../cluster/model/model.ts";
+import type { Version } from "../../experiments/input/derived-scenario.ts";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.ts";
+import { concurrently } from "../../experiments/runner/concurrency.ts";
+import { scenarioPlan } from "../../experiments/runner/experiment.ts";
+import { runPlan } from "../../experiments/runner/runner.ts";
+import { heldRun, planRuns } from "../../experiments/runner/runs.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { LossKind } from "../../outages/loss-kinds.ts";
+import type { LossTrial, LostPods } from "../choice/loss-trials.ts";
+import { versionResults } from "../version-results.ts";
+import { resultOfTrial, unlessStopped } from "./errors.ts";
+import { turnsOf } from "./failure-runs.ts";
+import { isOfMachines, type MovedFailures, movedToEachPlace } from "./moved-failures.ts";
+import { searchPlacements } from "./placements.ts";
+import type { TrialOptions } from "./trials.ts";
+import { worseRuns } from "./worse-runs.ts";
 
 /** `version` has one policy. Returns undefined if it was interrupted. */
 export function tryOtherLosses(

@@ -10,19 +10,19 @@
  */
 
 import { range } from "d3-array";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
-import { concurrently } from "../../experiments/runner/concurrency.js";
-import type { SampledPlacement } from "../../placement/sampling/samples.js";
-import { reaches } from "../depth.js";
-import { areOwnRunsJudged, type OwnRunBaseline, type OwnRunBaselines } from "./baselines.js";
-import { isFatal } from "./exposures.js";
-import type { FailureFamily } from "./failure-families.js";
-import { isOnEveryRun } from "./misses.js";
-import type { ChallengeOptions } from "./placements.js";
-import { type ScreenedSamples, type SearchPass, startSampler } from "./screened-samples.js";
-import { FamilySearch, type PlacementTrial, type SuspectPlacement, type UntriedSuspect } from "./search.js";
-import type { FailureTrials, TrialResult } from "./trials.js";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.ts";
+import { concurrently } from "../../experiments/runner/concurrency.ts";
+import type { SampledPlacement } from "../../placement/sampling/samples.ts";
+import { reaches } from "../depth.ts";
+import { areOwnRunsJudged, type OwnRunBaseline, type OwnRunBaselines } from "./baselines.ts";
+import { isFatal } from "./exposures.ts";
+import type { FailureFamily } from "./failure-families.ts";
+import { isOnEveryRun } from "./misses.ts";
+import type { ChallengeOptions } from "./placements.ts";
+import { type ScreenedSamples, type SearchPass, startSampler } from "./screened-samples.ts";
+import { FamilySearch, type PlacementTrial, type SuspectPlacement, type UntriedSuspect } from "./search.ts";
+import type { FailureTrials, TrialResult } from "./trials.ts";
 
 export interface PassResults extends Pick<ScreenedSamples, "repairs"> {
   readonly sampleCount: number;

@@ -5,13 +5,13 @@
  * hundreds of trials of a search can share everything before that step.
  */
 
-import type { Micros } from "../../base/units/time.js";
-import { compileWith, type Version, withFields } from "../../experiments/input/derived-scenario.js";
-import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
-import { Problems } from "../../kube/read/problems.js";
-import type { SampledPlacement } from "../../placement/sampling/samples.js";
-import { withExactPlacement } from "../../scenario/compile/exact-placement.js";
-import { placementFields } from "./witness.js";
+import type { Micros } from "../../base/units/time.ts";
+import { compileWith, type Version, withFields } from "../../experiments/input/derived-scenario.ts";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import type { SampledPlacement } from "../../placement/sampling/samples.ts";
+import { withExactPlacement } from "../../scenario/compile/exact-placement.ts";
+import { placementFields } from "./witness.ts";
 
 export class PlacedVersions {
   readonly #horizonUs: Micros;

@@ -18,32 +18,32 @@
  * The result depends only on the files, and neither on the number of workers nor on the runs that the caller already has.
  */
 
-import { present } from "../../base/assert.js";
-import type { ScaleDown } from "../../base/metrics/cluster-state.js";
-import { sumOf } from "../../base/units/lists.js";
-import type { Micros } from "../../base/units/time.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import type { Version } from "../../experiments/input/derived-scenario.js";
-import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
-import { concurrently } from "../../experiments/runner/concurrency.js";
-import { REQUIREMENTS } from "../../outages/types.js";
-import { reaches } from "../depth.js";
-import type { ObjectiveOrRequirements } from "./baselines.js";
-import { type CertainFail, failingMiss } from "./certain-fail.js";
-import { unlessStopped } from "./errors.js";
-import { type FailureFamily, failureFamilies } from "./failure-families.js";
-import { firstFailureUs, turnsOf } from "./failure-runs.js";
-import { withFirstFixes } from "./first-fix.js";
-import type { KeptSamples } from "./kept-samples.js";
-import { type FirstPass, looksForFailFirst, makeFirstPass, NO_PASS, type PassResults } from "./passes.js";
-import type { Challenge, PlacementFindings, Risk, Unrestored } from "./risks.js";
-import { stepFamilies } from "./step-families.js";
-import type { TrialUse } from "./trial-simulator.js";
-import { FailureTrials, type TrialOptions, trialUseFor } from "./trials.js";
-import { distinctUnrestored, unrestoredIn } from "./unrestored.js";
-import { untriedPlacements } from "./untried-placements.js";
-import { mergedRisks, type RiskEvidence, witnessedRisks } from "./witnessed-risks.js";
-import { chosenRunOf, worseRuns } from "./worse-runs.js";
+import { present } from "../../base/assert.ts";
+import type { ScaleDown } from "../../base/metrics/cluster-state.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import type { Version } from "../../experiments/input/derived-scenario.ts";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.ts";
+import { concurrently } from "../../experiments/runner/concurrency.ts";
+import { REQUIREMENTS } from "../../outages/types.ts";
+import { reaches } from "../depth.ts";
+import type { ObjectiveOrRequirements } from "./baselines.ts";
+import { type CertainFail, failingMiss } from "./certain-fail.ts";
+import { unlessStopped } from "./errors.ts";
+import { type FailureFamily, failureFamilies } from "./failure-families.ts";
+import { firstFailureUs, turnsOf } from "./failure-runs.ts";
+import { withFirstFixes } from "./first-fix.ts";
+import type { KeptSamples } from "./kept-samples.ts";
+import { type FirstPass, looksForFailFirst, makeFirstPass, NO_PASS, type PassResults } from "./passes.ts";
+import type { Challenge, PlacementFindings, Risk, Unrestored } from "./risks.ts";
+import { stepFamilies } from "./step-families.ts";
+import type { TrialUse } from "./trial-simulator.ts";
+import { FailureTrials, type TrialOptions, trialUseFor } from "./trials.ts";
+import { distinctUnrestored, unrestoredIn } from "./unrestored.ts";
+import { untriedPlacements } from "./untried-placements.ts";
+import { mergedRisks, type RiskEvidence, witnessedRisks } from "./witnessed-risks.ts";
+import { chosenRunOf, worseRuns } from "./worse-runs.ts";
 
 export interface ChallengeOptions extends TrialOptions {
   /** Without it, every failure is challenged. */

@@ -1,7 +1,7 @@
 /** A place is a set of nodes that a failure takes together, such as `centre a`, `rack a-1` or `node a-w-0`. */
 
-import type { PodLayout } from "../../placement/sampling/placer.js";
-import type { DomainLoss } from "../../placement/sampling/shortages.js";
+import type { PodLayout } from "../../placement/sampling/placer.ts";
+import type { DomainLoss } from "../../placement/sampling/shortages.ts";
 
 /** Divides the nodes into the places that a family of failures can take. */
 export interface Division {

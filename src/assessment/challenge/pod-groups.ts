@@ -5,12 +5,12 @@
  * two must survive, and also the pods of a workload, of which one must.
  */
 
-import { present } from "../../base/assert.js";
-import { namePattern } from "../../base/name-pattern.js";
-import type { Model } from "../../cluster/model/model.js";
-import { type ReplicaRule, replicaRules } from "../../placement/pools/replica-rules.js";
-import type { MovableWorkload } from "../../placement/sampling/started-cluster.js";
-import type { Objective } from "../../scenario/objectives.js";
+import { present } from "../../base/assert.ts";
+import { namePattern } from "../../base/name-pattern.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { type ReplicaRule, replicaRules } from "../../placement/pools/replica-rules.ts";
+import type { MovableWorkload } from "../../placement/sampling/started-cluster.ts";
+import type { Objective } from "../../scenario/objectives.ts";
 
 export interface VitalPods {
   /** It is unique within a cluster, unlike `of`. */

@@ -1,9 +1,9 @@
 /** Tells an error in the user's policy file from one of ours. */
-import { PolicyRunError } from "../../base/policy-run-error.js";
-import type { PolicyModel } from "../../cluster/model/model.js";
-import { policyFileIfThrownIn } from "../../experiments/runner/experiment.js";
-import { parseErrorText } from "../../experiments/runner/worker-messages.js";
-import { FailedTrial } from "./errors.js";
+import { PolicyRunError } from "../../base/policy-run-error.ts";
+import type { PolicyModel } from "../../cluster/model/model.ts";
+import { policyFileIfThrownIn } from "../../experiments/runner/experiment.ts";
+import { parseErrorText } from "../../experiments/runner/worker-messages.ts";
+import { FailedTrial } from "./errors.ts";
 
 /**
  * A policy can throw in a situation that the scenario does not have, and the scenario's own results then still stand. This

@@ -3,9 +3,9 @@
  * fields list the node of every pod.
  */
 
-import { type ReportedDoubt, reportedDoubt } from "../doubts/findings.js";
-import type { Reason } from "../judgement/reasons.js";
-import type { PlacementFindings, Risk, UntriedPlacement, WitnessFile } from "./risks.js";
+import { type ReportedDoubt, reportedDoubt } from "../doubts/findings.ts";
+import type { Reason } from "../judgement/reasons.ts";
+import type { PlacementFindings, Risk, UntriedPlacement, WitnessFile } from "./risks.ts";
 
 export interface ReportedRisk extends Omit<Risk, "witness" | "needs"> {
   readonly witness: WitnessFile;

@@ -5,10 +5,10 @@
  * spread `web` over zones and nodes, in a way that holds through an upgrade.
  */
 
-import { present } from "../../base/assert.js";
-import { fixesForRisk, type RiskNeed } from "../../remedies/list/risks.js";
-import type { PlaceExposure } from "./exposures.js";
-import type { PlacementTrial } from "./search.js";
+import { present } from "../../base/assert.ts";
+import { fixesForRisk, type RiskNeed } from "../../remedies/list/risks.ts";
+import type { PlaceExposure } from "./exposures.ts";
+import type { PlacementTrial } from "./search.ts";
 
 /** Returns one need for each fix and workload. `blamedTrials` are those whose misses were blamed on `of`. */
 export function riskNeeds(of: string, blamedTrials: readonly PlacementTrial[]): RiskNeed[] {

@@ -10,12 +10,12 @@
  * In this file, `failure` names one failure if each has its own runs. Undefined means all failures.
  */
 
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import { withTriedDoubts } from "../doubts/findings.js";
-import type { ObjectiveMeasurement } from "../judgement/judge.js";
-import type { Reason } from "../judgement/reasons.js";
-import { untriedReason } from "./reported-risks.js";
-import { type PlacementFindings, placementOf, type Risk, type SubjectMiss } from "./risks.js";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import { withTriedDoubts } from "../doubts/findings.ts";
+import type { ObjectiveMeasurement } from "../judgement/judge.ts";
+import type { Reason } from "../judgement/reasons.ts";
+import { untriedReason } from "./reported-risks.ts";
+import { type PlacementFindings, placementOf, type Risk, type SubjectMiss } from "./risks.ts";
 
 /** Returns what counts against one policy under one failure. `reasonsOfRuns` are those that its runs have given. */
 export function challengedReasons(

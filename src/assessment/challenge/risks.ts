@@ -3,20 +3,20 @@
  * its keys are released.
  */
 
-import type { ClusterState } from "../../base/metrics/cluster-state.js";
-import type { ConditionName } from "../../base/metrics/conditions.js";
-import type { YamlPath } from "../../kube/read/yaml-document.js";
-import type { ExposureKind, LostRedundancy, PlacementHistory } from "../../outages/placement-kinds.js";
-import type { StateLoad } from "../../outages/survivor-types.js";
-import type { REQUIREMENTS } from "../../outages/types.js";
-import type { RiskNeed } from "../../remedies/list/risks.js";
-import type { Objective } from "../../scenario/objectives.js";
-import type { ScenarioFields } from "../../scenario/schema/scenario.js";
-import type { DoubtFindings } from "../doubts/findings.js";
-import type { ObjectiveMeasurement } from "../judgement/judge.js";
-import type { ReasonKind } from "../judgement/reasons.js";
-import type { ChosenRun } from "./chosen-runs.js";
-import { isOnEveryRun } from "./misses.js";
+import type { ClusterState } from "../../base/metrics/cluster-state.ts";
+import type { ConditionName } from "../../base/metrics/conditions.ts";
+import type { YamlPath } from "../../kube/read/yaml-document.ts";
+import type { ExposureKind, LostRedundancy, PlacementHistory } from "../../outages/placement-kinds.ts";
+import type { StateLoad } from "../../outages/survivor-types.ts";
+import type { REQUIREMENTS } from "../../outages/types.ts";
+import type { RiskNeed } from "../../remedies/list/risks.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import type { ScenarioFields } from "../../scenario/schema/scenario.ts";
+import type { DoubtFindings } from "../doubts/findings.ts";
+import type { ObjectiveMeasurement } from "../judgement/judge.ts";
+import type { ReasonKind } from "../judgement/reasons.ts";
+import type { ChosenRun } from "./chosen-runs.ts";
+import { isOnEveryRun } from "./misses.ts";
 
 /** An objective that a run has missed for one subject. Without `objective`, it is `spec.requirements`. */
 export interface SubjectMiss {

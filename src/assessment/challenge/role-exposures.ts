@@ -1,9 +1,9 @@
 /** Finds the exposures that depend on where a store has its primaries and its synchronous standbys. */
 
-import type { ApplicationModel } from "../../cluster/applications/rules/model.js";
-import type { ExposureKind } from "../../outages/placement-kinds.js";
-import type { ClusterPlacement } from "../../placement/sampling/samples.js";
-import { type PlaceExposure, type ScreenedCluster, WEIGHTS } from "./exposures.js";
+import type { ApplicationModel } from "../../cluster/applications/rules/model.ts";
+import type { ExposureKind } from "../../outages/placement-kinds.ts";
+import type { ClusterPlacement } from "../../placement/sampling/samples.ts";
+import { type PlaceExposure, type ScreenedCluster, WEIGHTS } from "./exposures.ts";
 
 export function roleExposures(
   cluster: ScreenedCluster,

@@ -6,23 +6,23 @@
  * are not either, and the answer says so.
  */
 
-import type { ClusterState } from "../../base/metrics/cluster-state.js";
-import { isStep } from "../../base/step-kinds.js";
-import type { Micros } from "../../base/units/time.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import { failuresWith } from "../../cluster/model/failures.js";
-import type { ActorStep } from "../../cluster/model/manual-actions.js";
-import type { Version } from "../../experiments/input/derived-scenario.js";
-import { trialFactsOf } from "../../outages/trial-facts.js";
-import { classifyFailure } from "../../scenario/failure-classes.js";
-import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
-import { doubtsAbout } from "../doubts/table.js";
-import { coversAny } from "../judgement/coverage.js";
-import { requirementsOf } from "../judgement/requirements.js";
-import { statesOf } from "../states/table.js";
-import { failureFamilies } from "./failure-families.js";
-import { firstFailureUs, turnsOf } from "./failure-runs.js";
-import { fixedStartUs, stepFamilies } from "./step-families.js";
+import type { ClusterState } from "../../base/metrics/cluster-state.ts";
+import { isStep } from "../../base/step-kinds.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import { failuresWith } from "../../cluster/model/failures.ts";
+import type { ActorStep } from "../../cluster/model/manual-actions.ts";
+import type { Version } from "../../experiments/input/derived-scenario.ts";
+import { trialFactsOf } from "../../outages/trial-facts.ts";
+import { classifyFailure } from "../../scenario/failure-classes.ts";
+import type { ScenarioSpec } from "../../scenario/schema/scenario.ts";
+import { doubtsAbout } from "../doubts/table.ts";
+import { coversAny } from "../judgement/coverage.ts";
+import { requirementsOf } from "../judgement/requirements.ts";
+import { statesOf } from "../states/table.ts";
+import { failureFamilies } from "./failure-families.ts";
+import { firstFailureUs, turnsOf } from "./failure-runs.ts";
+import { fixedStartUs, stepFamilies } from "./step-families.ts";
 
 /** Whether a placement, a state or a doubt can change the answer. With `--each-failure`, the worst values are an answer even without objectives. */
 export function needsAssessment(version: Version, isEachFailure = false, spec?: ScenarioSpec): boolean {

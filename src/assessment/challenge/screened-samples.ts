@@ -6,24 +6,24 @@
  */
 
 import { range } from "d3-array";
-import { present } from "../../base/assert.js";
-import type { ScaleDown } from "../../base/metrics/cluster-state.js";
-import { PolicyRunError } from "../../base/policy-run-error.js";
-import type { Micros } from "../../base/units/time.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { Version } from "../../experiments/input/derived-scenario.js";
-import { outcomesOf } from "../../experiments/runner/concurrency.js";
-import type { PoolOptions } from "../../experiments/runner/pool.js";
-import { workOfRuns } from "../../experiments/runner/work-estimate.js";
-import { LABEL_HOSTNAME } from "../../kube/api/well-known.js";
-import { actualPlacement, type SampledPlacement, simplestFirst } from "../../placement/sampling/samples.js";
-import type { SimulatedRepair } from "../../placement/sampling/simulated-repairs.js";
-import type { StartedCluster } from "../../placement/sampling/started-cluster.js";
-import type { LostNodes, SamplingResult, SamplingTask } from "../../placement/sampling/task.js";
-import { ChallengeStopped, FailedTrial } from "./errors.js";
-import type { KeptSamples } from "./kept-samples.js";
-import { type Division, placeOfLoss } from "./places.js";
-import { Screening } from "./screening.js";
+import { present } from "../../base/assert.ts";
+import type { ScaleDown } from "../../base/metrics/cluster-state.ts";
+import { PolicyRunError } from "../../base/policy-run-error.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { Version } from "../../experiments/input/derived-scenario.ts";
+import { outcomesOf } from "../../experiments/runner/concurrency.ts";
+import type { PoolOptions } from "../../experiments/runner/pool.ts";
+import { workOfRuns } from "../../experiments/runner/work-estimate.ts";
+import { LABEL_HOSTNAME } from "../../kube/api/well-known.ts";
+import { actualPlacement, type SampledPlacement, simplestFirst } from "../../placement/sampling/samples.ts";
+import type { SimulatedRepair } from "../../placement/sampling/simulated-repairs.ts";
+import type { StartedCluster } from "../../placement/sampling/started-cluster.ts";
+import type { LostNodes, SamplingResult, SamplingTask } from "../../placement/sampling/task.ts";
+import { ChallengeStopped, FailedTrial } from "./errors.ts";
+import type { KeptSamples } from "./kept-samples.ts";
+import { type Division, placeOfLoss } from "./places.ts";
+import { Screening } from "./screening.ts";
 
 /** The placements of a new cluster, or those after a history, such as an upgrade. */
 export type SearchPass = "inNewCluster" | "afterHistory";
@@ -124,7 +124,7 @@ export async function runSampling(
   workInStarts: number | undefined,
   pool: PoolOptions,
 ): Promise<SamplingResult[]> {
-  const load = () => import("../../placement/sampling/task.js");
+  const load = () => import("../../placement/sampling/task.ts");
   const jobSet = { bundle: "sampling", load, endsWorkers: task.policy.file !== undefined, workInStarts };
   const outcomes = await outcomesOf<SamplingTask, number, SamplingResult>(
     task,

@@ -1,23 +1,23 @@
 /** Finds the exposures (exposures.ts) of a placement without simulating it. A new kind of exposure is added to `exposuresOf`. */
 
-import { present } from "../../base/assert.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import type { Model } from "../../cluster/model/model.js";
-import { DATA_METRICS } from "../../experiments/runner/objectives.js";
-import { hasLocalRouting } from "../../outages/loss-screening.js";
-import type { PodLayout } from "../../placement/sampling/placer.js";
-import type { CountedPods } from "../../placement/sampling/races.js";
-import type { SampledPlacement } from "../../placement/sampling/samples.js";
-import type { MovableWorkload, StartedCluster } from "../../placement/sampling/started-cluster.js";
-import type { Objective } from "../../scenario/objectives.js";
-import { crowdingExposures, pendingExposures, shortageExposures } from "./capacity-exposures.js";
-import { countedPodsOf } from "./counted-pods.js";
-import { type CpuSizes, cpuSizesOf } from "./crowding.js";
-import type { PlaceExposure, ScreenedCluster } from "./exposures.js";
-import { groupExposures } from "./group-exposures.js";
-import { type Division, divisionIn } from "./places.js";
-import { podGroups, type VitalPods } from "./pod-groups.js";
-import { roleExposures } from "./role-exposures.js";
+import { present } from "../../base/assert.ts";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { DATA_METRICS } from "../../experiments/runner/objectives.ts";
+import { hasLocalRouting } from "../../outages/loss-screening.ts";
+import type { PodLayout } from "../../placement/sampling/placer.ts";
+import type { CountedPods } from "../../placement/sampling/races.ts";
+import type { SampledPlacement } from "../../placement/sampling/samples.ts";
+import type { MovableWorkload, StartedCluster } from "../../placement/sampling/started-cluster.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import { crowdingExposures, pendingExposures, shortageExposures } from "./capacity-exposures.ts";
+import { countedPodsOf } from "./counted-pods.ts";
+import { type CpuSizes, cpuSizesOf } from "./crowding.ts";
+import type { PlaceExposure, ScreenedCluster } from "./exposures.ts";
+import { groupExposures } from "./group-exposures.ts";
+import { type Division, divisionIn } from "./places.ts";
+import { podGroups, type VitalPods } from "./pod-groups.ts";
+import { roleExposures } from "./role-exposures.ts";
 
 /** What is the same in every placement of a cluster. */
 interface ClusterContents {

@@ -5,8 +5,8 @@
  * each that is left counts with the mean length of those that have ended. A doubt or a state adds its passes when it is reached.
  */
 
-import { RunCounter } from "../../experiments/runner/run-counter.js";
-import type { RunProgress } from "../../experiments/runner/runner.js";
+import { RunCounter } from "../../experiments/runner/run-counter.ts";
+import type { RunProgress } from "../../experiments/runner/runner.ts";
 
 /** The estimate starts as if these had ended already. The first real passes often have no run at all. */
 const USUAL = { passes: 4, runs: 8 };

@@ -14,16 +14,16 @@
  */
 
 import { greatest, sum } from "d3-array";
-import { present } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import { wasDownBefore } from "../../outages/recovery-time.js";
-import { RACE_WINS } from "../../placement/sampling/races.js";
-import type { SampledPlacement } from "../../placement/sampling/samples.js";
-import { culpritsOf } from "./culprits.js";
-import { isFatal, isSerious, type PlaceExposure } from "./exposures.js";
-import type { AimedFailure, FailureFamily } from "./failure-families.js";
-import type { Screening } from "./screening.js";
-import type { TrialResult } from "./trials.js";
+import { present } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { wasDownBefore } from "../../outages/recovery-time.ts";
+import { RACE_WINS } from "../../placement/sampling/races.ts";
+import type { SampledPlacement } from "../../placement/sampling/samples.ts";
+import { culpritsOf } from "./culprits.ts";
+import { isFatal, isSerious, type PlaceExposure } from "./exposures.ts";
+import type { AimedFailure, FailureFamily } from "./failure-families.ts";
+import type { Screening } from "./screening.ts";
+import type { TrialResult } from "./trials.ts";
 
 /** A placement, and a place of it whose loss may be harmful. */
 export interface SuspectPlacement {

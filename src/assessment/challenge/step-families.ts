@@ -6,20 +6,20 @@
  * with the step. For example, a drain of centre a at `3m` is tried on a placement that has both pods of `web` there.
  */
 
-import { NORMAL_OPERATION } from "../../base/failures/occurrence-names.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
-import { placeText } from "../../base/topology-terms.js";
-import type { Micros } from "../../base/units/time.js";
-import { nodesOf } from "../../cluster/failures/failure-targets.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import type { ActorModel, ActorStep } from "../../cluster/model/manual-actions.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { Version } from "../../experiments/input/derived-scenario.js";
-import { LABEL_HOSTNAME } from "../../kube/api/well-known.js";
-import { type FailureFamily, failureFamilies } from "./failure-families.js";
-import { firstFailureUs, turnsOf } from "./failure-runs.js";
-import type { Division } from "./places.js";
+import { NORMAL_OPERATION } from "../../base/failures/occurrence-names.ts";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import { placeText } from "../../base/topology-terms.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { nodesOf } from "../../cluster/failures/failure-targets.ts";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import type { ActorModel, ActorStep } from "../../cluster/model/manual-actions.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { Version } from "../../experiments/input/derived-scenario.ts";
+import { LABEL_HOSTNAME } from "../../kube/api/well-known.ts";
+import { type FailureFamily, failureFamilies } from "./failure-families.ts";
+import { firstFailureUs, turnsOf } from "./failure-runs.ts";
+import type { Division } from "./places.ts";
 
 export interface StepFamily {
   /** The placement matters at this time, at which neither the runbook nor a failure has begun. */

@@ -1,11 +1,11 @@
 /** Points the fix of each risk to the value or the line of an overlay, if a chart or an overlay has rendered its object. */
-import { textAt } from "../../base/units/plain-data.js";
-import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
-import type { YamlDocument } from "../../kube/read/yaml-document.js";
-import { scenarioSources } from "../../repository/scenario-sources.js";
-import { placesOf } from "../../repository/setting-places.js";
-import { pathInFolder } from "../../scenario/paths.js";
-import type { Risk, RiskFix } from "./risks.js";
+import { textAt } from "../../base/units/plain-data.ts";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.ts";
+import type { YamlDocument } from "../../kube/read/yaml-document.ts";
+import { scenarioSources } from "../../repository/scenario-sources.ts";
+import { placesOf } from "../../repository/setting-places.ts";
+import { pathInFolder } from "../../scenario/paths.ts";
+import type { Risk, RiskFix } from "./risks.ts";
 
 export async function withTracedFixes(risks: readonly Risk[], opened: OpenedScenario): Promise<Risk[]> {
   const documents = scenarioSources(opened).flatMap((source) => source.documents);

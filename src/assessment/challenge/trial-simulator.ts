@@ -1,22 +1,22 @@
 /** Makes the single runs of a challenge, each with no more paired runs and measurements than its reader needs. */
 
-import { present } from "../../base/assert.js";
-import { isPending, ownerOf } from "../../base/metrics/bad-states.js";
-import type { CompactRun, PodRow } from "../../base/metrics/replication.js";
-import { boundedBy } from "../../base/objective-subjects.js";
-import type { Micros } from "../../base/units/time.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import { failuresWith } from "../../cluster/model/failures.js";
-import type { RunOptions, ScenarioModel } from "../../cluster/model/model.js";
-import type { Version } from "../../experiments/input/derived-scenario.js";
-import type { Verdict } from "../../experiments/runner/objectives.js";
-import { runPlan } from "../../experiments/runner/runner.js";
-import { heldRun } from "../../experiments/runner/runs.js";
-import { isOnLatency } from "../../scenario/objectives.js";
-import type { VersionResults } from "../version-results.js";
-import { versionResults } from "../version-results.js";
-import { resultOfTrial } from "./errors.js";
-import type { TrialOptions } from "./trials.js";
+import { present } from "../../base/assert.ts";
+import { isPending, ownerOf } from "../../base/metrics/bad-states.ts";
+import type { CompactRun, PodRow } from "../../base/metrics/replication.ts";
+import { boundedBy } from "../../base/objective-subjects.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import { failuresWith } from "../../cluster/model/failures.ts";
+import type { RunOptions, ScenarioModel } from "../../cluster/model/model.ts";
+import type { Version } from "../../experiments/input/derived-scenario.ts";
+import type { Verdict } from "../../experiments/runner/objectives.ts";
+import { runPlan } from "../../experiments/runner/runner.ts";
+import { heldRun } from "../../experiments/runner/runs.ts";
+import { isOnLatency } from "../../scenario/objectives.ts";
+import type { VersionResults } from "../version-results.ts";
+import { versionResults } from "../version-results.ts";
+import { resultOfTrial } from "./errors.ts";
+import type { TrialOptions } from "./trials.ts";
 
 /**
  * The options of a run, by what is read of it. A paired run repeats it without a failure or a runbook, to find out what that

@@ -8,34 +8,34 @@
  * response times. Only one that misses, or that may be shown as the worst run, is then made in full.
  */
 
-import type { CompactRun } from "../../base/metrics/replication.js";
-import type { Micros } from "../../base/units/time.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import { compileWith, type Version } from "../../experiments/input/derived-scenario.js";
-import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
-import type { PoolOptions } from "../../experiments/runner/pool.js";
-import type { RunnerOptions } from "../../experiments/runner/runner.js";
-import type { SampledPlacement } from "../../placement/sampling/samples.js";
-import type { ScenarioFields } from "../../scenario/schema/scenario.js";
-import type { ChallengeDepth, Purpose } from "../depth.js";
-import type { VersionResults } from "../version-results.js";
-import { OwnRunBaselines } from "./baselines.js";
-import { isFatal } from "./exposures.js";
-import type { AimedFailure } from "./failure-families.js";
-import { missesIn } from "./misses.js";
-import { PlacedVersions } from "./placed-versions.js";
-import type { SubjectMiss } from "./risks.js";
-import type { SuspectPlacement } from "./search.js";
-import type { SearchProgress } from "./search-progress.js";
-import { restTimesOf } from "./trial-length.js";
+import type { CompactRun } from "../../base/metrics/replication.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import { compileWith, type Version } from "../../experiments/input/derived-scenario.ts";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.ts";
+import type { PoolOptions } from "../../experiments/runner/pool.ts";
+import type { RunnerOptions } from "../../experiments/runner/runner.ts";
+import type { SampledPlacement } from "../../placement/sampling/samples.ts";
+import type { ScenarioFields } from "../../scenario/schema/scenario.ts";
+import type { ChallengeDepth, Purpose } from "../depth.ts";
+import type { VersionResults } from "../version-results.ts";
+import { OwnRunBaselines } from "./baselines.ts";
+import { isFatal } from "./exposures.ts";
+import type { AimedFailure } from "./failure-families.ts";
+import { missesIn } from "./misses.ts";
+import { PlacedVersions } from "./placed-versions.ts";
+import type { SubjectMiss } from "./risks.ts";
+import type { SuspectPlacement } from "./search.ts";
+import type { SearchProgress } from "./search-progress.ts";
+import { restTimesOf } from "./trial-length.ts";
 import {
   resultsOfRun,
   type SimulatedTrial,
   TrialSimulator,
   type TrialUse,
   withOnlyTurn,
-} from "./trial-simulator.js";
-import { isWorseThanOwnRuns } from "./worse-runs.js";
+} from "./trial-simulator.ts";
+import { isWorseThanOwnRuns } from "./worse-runs.ts";
 
 export interface TrialOptions extends RunnerOptions {
   readonly depth: ChallengeDepth;

@@ -1,11 +1,11 @@
 /** Makes findings of what the simulated ways back have not restored (placement/sampling/redundancy.ts). */
 
-import { placeText, termFor } from "../../base/topology-terms.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import type { Model } from "../../cluster/model/model.js";
-import { lostCentresOf } from "../../cluster/model/requirements.js";
-import type { SimulatedRepair } from "../../placement/sampling/simulated-repairs.js";
-import type { Unrestored } from "./risks.js";
+import { placeText, termFor } from "../../base/topology-terms.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { lostCentresOf } from "../../cluster/model/requirements.ts";
+import type { SimulatedRepair } from "../../placement/sampling/simulated-repairs.ts";
+import type { Unrestored } from "./risks.ts";
 
 /** A finding counts against the loss of its site. If that is not among `failures`, it counts against the first of them. */
 export function unrestoredIn(

@@ -4,14 +4,14 @@
  * Such a placement may well be harmless, so no remedy is named. The user gets the placement, and a scenario that starts on it.
  */
 
-import { present } from "../../base/assert.js";
-import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
-import { classifyFailure } from "../../scenario/failure-classes.js";
-import { coversAny } from "../judgement/coverage.js";
-import type { StartTimeSearch } from "./placements.js";
-import type { UntriedPlacement } from "./risks.js";
-import { failureFields, placementFields, witnessFile } from "./witness.js";
-import { exposedPlacement } from "./witnessed-risks.js";
+import { present } from "../../base/assert.ts";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.ts";
+import { classifyFailure } from "../../scenario/failure-classes.ts";
+import { coversAny } from "../judgement/coverage.ts";
+import type { StartTimeSearch } from "./placements.ts";
+import type { UntriedPlacement } from "./risks.ts";
+import { failureFields, placementFields, witnessFile } from "./witness.ts";
+import { exposedPlacement } from "./witnessed-risks.ts";
 
 /** Lists each subject once, unless it has a risk, which already says that its placement matters. */
 export function untriedPlacements(

@@ -3,11 +3,11 @@
  * claims each existing file that has the name of a possible witness, such as `zk-in-a.yaml`, and no copy such as
  * `zk-in-a-mine.yaml`.
  */
-import { STATE_NAMES } from "../../base/metrics/cluster-state.js";
-import { SIMPLIFICATION_NAMES } from "../../base/simplification-names.js";
-import type { Model } from "../../cluster/model/model.js";
-import { fileSource } from "../../kube/read/files.js";
-import { doubtFile, stateFile, WITNESS_FOLDER, witnessFile } from "./witness.js";
+import { STATE_NAMES } from "../../base/metrics/cluster-state.ts";
+import { SIMPLIFICATION_NAMES } from "../../base/simplification-names.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { fileSource } from "../../kube/read/files.ts";
+import { doubtFile, stateFile, WITNESS_FOLDER, witnessFile } from "./witness.ts";
 
 /** Returns the files of a results folder that a challenge of these models may want to write. */
 export function possibleWitnesses(folder: string, models: readonly Model[]): string[] {

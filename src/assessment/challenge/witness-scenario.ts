@@ -3,16 +3,16 @@
  * they apply, so that `seatrial merge` can write the witnesses too.
  */
 
-import type { TopologyTerms } from "../../base/topology-terms.js";
-import { withFields } from "../../experiments/input/derived-scenario.js";
-import { markedIfIncomplete } from "../../experiments/input/incomplete-copies.js";
-import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
-import type { ExperimentInputOptions } from "../../experiments/input/options.js";
-import { portableScenario } from "../../experiments/input/scenario-file.js";
-import type { PortableScenario } from "../../experiments/results/portable-scenario.js";
-import { withPoolCount } from "../../scenario/pool-counts.js";
-import type { Scenario } from "../../scenario/schema/scenario.js";
-import type { Risk } from "./risks.js";
+import type { TopologyTerms } from "../../base/topology-terms.ts";
+import { withFields } from "../../experiments/input/derived-scenario.ts";
+import { markedIfIncomplete } from "../../experiments/input/incomplete-copies.ts";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.ts";
+import type { ExperimentInputOptions } from "../../experiments/input/options.ts";
+import { portableScenario } from "../../experiments/input/scenario-file.ts";
+import type { PortableScenario } from "../../experiments/results/portable-scenario.ts";
+import { withPoolCount } from "../../scenario/pool-counts.ts";
+import type { Scenario } from "../../scenario/schema/scenario.ts";
+import type { Risk } from "./risks.ts";
 
 /** The user's scenario with the command's options, by the name of the policy or candidate. */
 export type WitnessBases = Readonly<Record<string, PortableScenario>>;

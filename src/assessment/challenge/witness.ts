@@ -3,19 +3,19 @@
  * finds the fields in which it differs, and its file name. witness-scenario.ts makes the whole scenario.
  */
 
-import type { StateName } from "../../base/metrics/cluster-state.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import type { SimplificationName } from "../../base/simplification-names.js";
-import { formatDuration, type Micros } from "../../base/units/time.js";
-import { writtenHorizonUs } from "../../cluster/model/run-length.js";
-import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
-import type { SampledPlacement } from "../../placement/sampling/samples.js";
-import type { Objective } from "../../scenario/objectives.js";
-import { fullReference } from "../../scenario/scalars.js";
-import type { ScenarioFields } from "../../scenario/schema/scenario.js";
-import type { SubjectMiss } from "./risks.js";
-import type { PlacementTrial } from "./search.js";
-import type { FailureTrials } from "./trials.js";
+import type { StateName } from "../../base/metrics/cluster-state.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import type { SimplificationName } from "../../base/simplification-names.ts";
+import { formatDuration, type Micros } from "../../base/units/time.ts";
+import { writtenHorizonUs } from "../../cluster/model/run-length.ts";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.ts";
+import type { SampledPlacement } from "../../placement/sampling/samples.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import { fullReference } from "../../scenario/scalars.ts";
+import type { ScenarioFields } from "../../scenario/schema/scenario.ts";
+import type { SubjectMiss } from "./risks.ts";
+import type { PlacementTrial } from "./search.ts";
+import type { FailureTrials } from "./trials.ts";
 
 export const WITNESS_FOLDER = "risks";
 

@@ -8,17 +8,17 @@
  * trial misses too, and becomes `risks/web-in-a.yaml`. The one risk of `web` lists the misses under both failures.
  */
 
-import { present } from "../../base/assert.js";
-import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
-import { concurrently } from "../../experiments/runner/concurrency.js";
-import { domainCount } from "../../remedies/fixes/spread.js";
-import type { ScenarioFields } from "../../scenario/schema/scenario.js";
-import { isEvenShare, type PlaceExposure } from "./exposures.js";
-import { riskNeeds } from "./risk-needs.js";
-import type { Risk, RiskPlacement, SubjectMiss } from "./risks.js";
-import type { PlacementTrial, SuspectPlacement } from "./search.js";
-import type { FailureTrials } from "./trials.js";
-import { witnessFields, witnessFile } from "./witness.js";
+import { present } from "../../base/assert.ts";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.ts";
+import { concurrently } from "../../experiments/runner/concurrency.ts";
+import { domainCount } from "../../remedies/fixes/spread.ts";
+import type { ScenarioFields } from "../../scenario/schema/scenario.ts";
+import { isEvenShare, type PlaceExposure } from "./exposures.ts";
+import { riskNeeds } from "./risk-needs.ts";
+import type { Risk, RiskPlacement, SubjectMiss } from "./risks.ts";
+import type { PlacementTrial, SuspectPlacement } from "./search.ts";
+import type { FailureTrials } from "./trials.ts";
+import { witnessFields, witnessFile } from "./witness.ts";
 
 export interface RiskEvidence {
   readonly risk: Risk;

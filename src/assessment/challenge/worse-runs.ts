@@ -9,16 +9,16 @@
  * chosen even if `web` has no objective.
  */
 
-import type { FailureModel } from "../../cluster/model/failures.js";
-import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
-import { effectsBetween } from "../fixes/effects.js";
-import type { VersionResults } from "../version-results.js";
-import type { OwnRunBaselines } from "./baselines.js";
-import type { ChosenRun } from "./chosen-runs.js";
-import type { PlacementSearch } from "./placements.js";
-import type { PlacementTrial } from "./search.js";
-import type { FailureTrials, TrialResult } from "./trials.js";
-import { witnessFields } from "./witness.js";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.ts";
+import { effectsBetween } from "../fixes/effects.ts";
+import type { VersionResults } from "../version-results.ts";
+import type { OwnRunBaselines } from "./baselines.ts";
+import type { ChosenRun } from "./chosen-runs.ts";
+import type { PlacementSearch } from "./placements.ts";
+import type { PlacementTrial } from "./search.ts";
+import type { FailureTrials, TrialResult } from "./trials.ts";
+import { witnessFields } from "./witness.ts";
 
 /** The search must have been made for the use `everything`. This step simulates nothing. */
 export async function worseRuns(

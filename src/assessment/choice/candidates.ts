@@ -3,11 +3,11 @@
  * as one. Their witnesses are written to the same folder, so each needs a file name of its own.
  */
 
-import { sumOf } from "../../base/units/lists.js";
-import type { ChallengeRecord } from "../challenge/challenge.js";
-import type { PlacementFindings, WitnessFile } from "../challenge/risks.js";
-import { distinctUnrestored } from "../challenge/unrestored.js";
-import { WITNESS_FOLDER, withDistinctFile } from "../challenge/witness.js";
+import { sumOf } from "../../base/units/lists.ts";
+import type { ChallengeRecord } from "../challenge/challenge.ts";
+import type { PlacementFindings, WitnessFile } from "../challenge/risks.ts";
+import { distinctUnrestored } from "../challenge/unrestored.ts";
+import { WITNESS_FOLDER, withDistinctFile } from "../challenge/witness.ts";
 
 export { WITNESS_FOLDER };
 

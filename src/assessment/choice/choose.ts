@@ -19,9 +19,9 @@
  * - src/capacity/designs/challenged-choice.ts, for the designs of a plan
  */
 
-import { concurrently } from "../../experiments/runner/concurrency.js";
-import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
-import type { PoolOptions } from "../../experiments/runner/pool.js";
+import { concurrently } from "../../experiments/runner/concurrency.ts";
+import { keepingWorkers } from "../../experiments/runner/idle-workers.ts";
+import type { PoolOptions } from "../../experiments/runner/pool.ts";
 
 /**
  * Ranks the candidates by the evidence so far, and returns those that decide the answer. It may return a name twice, and

@@ -8,8 +8,8 @@
  * other one is chosen. If each of two variants breaks a rule that the other keeps, neither is recommended.
  */
 
-import type { Replication } from "../../base/metrics/replication.js";
-import type { Criterion } from "../../experiments/statistics/choice.js";
+import type { Replication } from "../../base/metrics/replication.ts";
+import type { Criterion } from "../../experiments/statistics/choice.ts";
 
 /** Both lists have subjects, such as `isolation/tenants-apart`. */
 export interface RuleRecord {

@@ -2,9 +2,9 @@
  * What happens under a policy if another centre or node fails than the one that the scenario names. These are the results
  * of assessment/challenge/other-losses.ts, which weakness.ts compares. They are plain data, which a shard stores.
  */
-import type { Harm } from "../../experiments/statistics/worse-harm.js";
-import type { Survival } from "../../outages/survivals.js";
-import type { FailureOutcome } from "../../outages/types.js";
+import type { Harm } from "../../experiments/statistics/worse-harm.ts";
+import type { Survival } from "../../outages/survivals.ts";
+import type { FailureOutcome } from "../../outages/types.ts";
 
 export interface TriedPolicy {
   /** In a study, this is the name of a variant. */

@@ -8,7 +8,7 @@
  * For example, a policy has the better success rate when centre c fails. When centre a fails, a Service recovers after
  * 300 seconds under that policy, and after 40 seconds under its rival. Its weakness is that RTO, with a `rivalValue` of 40.
  */
-import { parseSubject } from "../../base/metrics/subject.js";
+import { parseSubject } from "../../base/metrics/subject.ts";
 import {
   HARM_RESOLUTIONS,
   type Harm,
@@ -16,9 +16,9 @@ import {
   harmsAbove,
   type WorseHarm,
   worstValue,
-} from "../../experiments/statistics/worse-harm.js";
-import type { FailureOutcome, RecoveryRow } from "../../outages/types.js";
-import { otherOutcomes, type TriedPolicy } from "./loss-trials.js";
+} from "../../experiments/statistics/worse-harm.ts";
+import type { FailureOutcome, RecoveryRow } from "../../outages/types.ts";
+import { otherOutcomes, type TriedPolicy } from "./loss-trials.ts";
 
 export interface PolicyWeakness extends WorseHarm {
   /** Set if the policy is no worse than its rival, but looked better only because of the place that the scenario fails. */

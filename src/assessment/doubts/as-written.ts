@@ -3,14 +3,14 @@
  * are compared with that: a doubt is blamed only for a miss that the scenario does not have anyway.
  */
 
-import type { FailureModel } from "../../cluster/model/failures.js";
-import { concurrently } from "../../experiments/runner/concurrency.js";
-import { turnsOf } from "../challenge/failure-runs.js";
-import { isOnEveryRun, missesIn } from "../challenge/misses.js";
-import { type Challenge, decidingMisses, type SubjectMiss } from "../challenge/risks.js";
-import type { Reliance } from "../simplifications/table.js";
-import type { VersionResults } from "../version-results.js";
-import type { ScenarioReading } from "./scenario-reading.js";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import { concurrently } from "../../experiments/runner/concurrency.ts";
+import { turnsOf } from "../challenge/failure-runs.ts";
+import { isOnEveryRun, missesIn } from "../challenge/misses.ts";
+import { type Challenge, decidingMisses, type SubjectMiss } from "../challenge/risks.ts";
+import type { Reliance } from "../simplifications/table.ts";
+import type { VersionResults } from "../version-results.ts";
+import type { ScenarioReading } from "./scenario-reading.ts";
 
 /** What the scenario as written has shown under one failure, in its own runs and on the placements of the challenge. */
 export interface WrittenBaseline {

@@ -1,14 +1,14 @@
 /** The worse readings of a backup that does not state its retention or its protection. */
 
-import { present } from "../../base/assert.js";
-import { formatDuration } from "../../base/units/time.js";
-import { nameText } from "../../base/words.js";
-import type { BackupModel } from "../../cluster/applications/rules/model.js";
-import { storeOf, storeRulesOf } from "../../cluster/applications/rules/places.js";
-import type { UnstatedBackup } from "../../outages/simplification-facts.js";
-import { fullReference } from "../../scenario/scalars.js";
-import type { BackupInput } from "../../scenario/schema/data.js";
-import type { DoubtReading, ReadingSources } from "./row.js";
+import { present } from "../../base/assert.ts";
+import { formatDuration } from "../../base/units/time.ts";
+import { nameText } from "../../base/words.ts";
+import type { BackupModel } from "../../cluster/applications/rules/model.ts";
+import { storeOf, storeRulesOf } from "../../cluster/applications/rules/places.ts";
+import type { UnstatedBackup } from "../../outages/simplification-facts.ts";
+import { fullReference } from "../../scenario/scalars.ts";
+import type { BackupInput } from "../../scenario/schema/data.ts";
+import type { DoubtReading, ReadingSources } from "./row.ts";
 
 /** The log goes with the backup before it. Just after a new backup, no earlier point in time is left. */
 const SHORTEST_WINDOW = "1s";

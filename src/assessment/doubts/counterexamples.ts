@@ -8,13 +8,13 @@
  * there. The search then finds a placement with both pods in one centre, and the run on it is the counterexample.
  */
 
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import { measuredMiss, missesIn } from "../challenge/misses.js";
-import type { MeasuredMiss, Risk, SubjectMiss } from "../challenge/risks.js";
-import type { VersionResults } from "../version-results.js";
-import { isNamedBy, type WrittenBaseline } from "./as-written.js";
-import type { ScenarioReading } from "./scenario-reading.js";
-import type { Doubt } from "./table.js";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import { measuredMiss, missesIn } from "../challenge/misses.ts";
+import type { MeasuredMiss, Risk, SubjectMiss } from "../challenge/risks.ts";
+import type { VersionResults } from "../version-results.ts";
+import { isNamedBy, type WrittenBaseline } from "./as-written.ts";
+import type { ScenarioReading } from "./scenario-reading.ts";
+import type { Doubt } from "./table.ts";
 
 /** The results of a reading's own runs under one failure, beside what the scenario as written has shown under it. */
 export interface ReadingUnderFailure {

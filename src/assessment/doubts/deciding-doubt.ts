@@ -10,16 +10,16 @@
  * `rates`, and remains without `cart`. The witness therefore adds only the call to `rates`.
  */
 
-import { present } from "../../base/assert.js";
-import type { Version } from "../../experiments/input/derived-scenario.js";
-import { portableScenario } from "../../experiments/input/scenario-file.js";
-import { type MeasuredMiss, placementOf, type SubjectMiss } from "../challenge/risks.js";
-import { doubtFile } from "../challenge/witness.js";
-import { fieldOf } from "../simplifications/table.js";
-import { type Counterexample, isSameBound, repeatMiss } from "./counterexamples.js";
-import type { DecidingDoubt } from "./findings.js";
-import { changesBy, joinedFields, type ScenarioReading } from "./scenario-reading.js";
-import type { Doubt } from "./table.js";
+import { present } from "../../base/assert.ts";
+import type { Version } from "../../experiments/input/derived-scenario.ts";
+import { portableScenario } from "../../experiments/input/scenario-file.ts";
+import { type MeasuredMiss, placementOf, type SubjectMiss } from "../challenge/risks.ts";
+import { doubtFile } from "../challenge/witness.ts";
+import { fieldOf } from "../simplifications/table.ts";
+import { type Counterexample, isSameBound, repeatMiss } from "./counterexamples.ts";
+import type { DecidingDoubt } from "./findings.ts";
+import { changesBy, joinedFields, type ScenarioReading } from "./scenario-reading.ts";
+import type { Doubt } from "./table.ts";
 
 /** If the miss needs several doubts, the finding is named after the first. It adds its witness to `witnessFiles`. */
 export async function decidingDoubtOf(

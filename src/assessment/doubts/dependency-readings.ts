@@ -9,15 +9,15 @@
  * while that node is down.
  */
 
-import { withNamespace } from "../../base/metrics/subject.js";
-import type { SimplificationName } from "../../base/simplification-names.js";
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import type { HiddenDependency } from "../../cluster/model/dependencies.js";
-import type { Model } from "../../cluster/model/model.js";
-import { workloadsBehind } from "../../cluster/model/request-rates.js";
-import { LABEL_HOSTNAME, LABEL_ZONE } from "../../kube/api/well-known.js";
-import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { DoubtReading, DoubtRow, ReadingChange } from "./row.js";
+import { withNamespace } from "../../base/metrics/subject.ts";
+import type { SimplificationName } from "../../base/simplification-names.ts";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import type { HiddenDependency } from "../../cluster/model/dependencies.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { workloadsBehind } from "../../cluster/model/request-rates.ts";
+import { LABEL_HOSTNAME, LABEL_ZONE } from "../../kube/api/well-known.ts";
+import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { DoubtReading, DoubtRow, ReadingChange } from "./row.ts";
 
 /** Returns the `find` of the row that has the hidden dependencies with this name. */
 export function dependencyReadings(name: SimplificationName): DoubtRow["find"] {

@@ -1,20 +1,20 @@
 /** The worse readings of a DNS name. Each exported function belongs to one row of table.ts. */
 
-import { present } from "../../base/assert.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { formatDuration, type Micros } from "../../base/units/time.js";
-import { listText } from "../../base/words.js";
-import { centresSkippingNext, deployedCentresOf } from "../../cluster/entry-points/detours.js";
-import { nearestFirst } from "../../cluster/entry-points/rules/nearest.js";
-import type { Model } from "../../cluster/model/model.js";
-import { writtenHorizonUs } from "../../cluster/model/run-length.js";
-import { settlingUs } from "../../outages/settling.js";
-import { centresNamedBy } from "../../scenario/compile/locations.js";
-import type { EntryPointInput } from "../../scenario/schema/entry-points.js";
-import type { ScenarioFields, ScenarioSpec } from "../../scenario/schema/scenario.js";
-import type { Topology } from "../../topology/topology.js";
-import { firstFailureUs } from "../challenge/failure-runs.js";
-import type { DoubtReading, ReadingChange, ReadingSources } from "./row.js";
+import { present } from "../../base/assert.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { formatDuration, type Micros } from "../../base/units/time.ts";
+import { listText } from "../../base/words.ts";
+import { centresSkippingNext, deployedCentresOf } from "../../cluster/entry-points/detours.ts";
+import { nearestFirst } from "../../cluster/entry-points/rules/nearest.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { writtenHorizonUs } from "../../cluster/model/run-length.ts";
+import { settlingUs } from "../../outages/settling.ts";
+import { centresNamedBy } from "../../scenario/compile/locations.ts";
+import type { EntryPointInput } from "../../scenario/schema/entry-points.ts";
+import type { ScenarioFields, ScenarioSpec } from "../../scenario/schema/scenario.ts";
+import type { Topology } from "../../topology/topology.ts";
+import { firstFailureUs } from "../challenge/failure-runs.ts";
+import type { DoubtReading, ReadingChange, ReadingSources } from "./row.ts";
 
 export function includedTtlReadings({
   spec,

@@ -16,12 +16,12 @@
  * The findings are plain data that shards store, and `--json` prints the deciding ones. Their keys are a released format.
  */
 
-import type { SimplificationName } from "../../base/simplification-names.js";
-import type { ScenarioFields } from "../../scenario/schema/scenario.js";
-import type { MeasuredMiss, RiskPlacement, RiskState, WitnessFile } from "../challenge/risks.js";
-import type { Reason } from "../judgement/reasons.js";
-import type { Reliance } from "../simplifications/table.js";
-import { useKey } from "../simplifications/use-key.js";
+import type { SimplificationName } from "../../base/simplification-names.ts";
+import type { ScenarioFields } from "../../scenario/schema/scenario.ts";
+import type { MeasuredMiss, RiskPlacement, RiskState, WitnessFile } from "../challenge/risks.ts";
+import type { Reason } from "../judgement/reasons.ts";
+import type { Reliance } from "../simplifications/table.ts";
+import { useKey } from "../simplifications/use-key.ts";
 
 /** The lists are absent if no doubt was tried. */
 export interface DoubtFindings {

@@ -1,8 +1,8 @@
 /** The worse readings of the warnings about the input (base/warnings.ts). */
 
-import { CLOUD_PROVIDERS } from "../../kube/api/cloud-providers.js";
-import { MISSING_OBJECT_SCHEDULER_NAME } from "../../policies/profiles.js";
-import type { DoubtReading, ReadingChange, ReadingSources } from "./row.js";
+import { CLOUD_PROVIDERS } from "../../kube/api/cloud-providers.ts";
+import { MISSING_OBJECT_SCHEDULER_NAME } from "../../policies/profiles.ts";
+import type { DoubtReading, ReadingChange, ReadingSources } from "./row.ts";
 
 /** The pods that need an object which a cluster's manifests lack never start there. */
 export function missingObjectReadings({ facts }: ReadingSources): DoubtReading[] {

@@ -1,9 +1,9 @@
 /** The form of a row of the table of doubts (table.ts), and of the worse readings that it finds. */
 
-import type { Model } from "../../cluster/model/model.js";
-import type { SimplificationFacts } from "../../outages/simplification-facts.js";
-import type { ScenarioFields, ScenarioSpec } from "../../scenario/schema/scenario.js";
-import type { DoubtScope } from "./findings.js";
+import type { Model } from "../../cluster/model/model.ts";
+import type { SimplificationFacts } from "../../outages/simplification-facts.ts";
+import type { ScenarioFields, ScenarioSpec } from "../../scenario/schema/scenario.ts";
+import type { DoubtScope } from "./findings.ts";
 
 export interface DoubtRow {
   /** For the manual: what the worse reading simulates. */

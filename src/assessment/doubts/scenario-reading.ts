@@ -5,38 +5,38 @@
  * simulator therefore knows nothing of doubts, and `seatrial run` can repeat any miss from a file.
  */
 
-import { present } from "../../base/assert.js";
-import type { CompactRun } from "../../base/metrics/replication.js";
-import { withoutStepRows } from "../../base/metrics/replication.js";
-import { formatDuration } from "../../base/units/time.js";
-import { type FailureModel, statedDuration } from "../../cluster/model/failures.js";
-import type { Model } from "../../cluster/model/model.js";
-import { withWrittenHorizon } from "../../cluster/model/run-length.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import { compileWith, type Version, withFields } from "../../experiments/input/derived-scenario.js";
-import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
-import type { ExperimentInputOptions } from "../../experiments/input/options.js";
-import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
-import { durationUs } from "../../scenario/scalars.js";
-import { withDerivedScenario } from "../../scenario/scenario.js";
-import type { Scenario, ScenarioFields } from "../../scenario/schema/scenario.js";
-import { ChallengeStopped } from "../challenge/errors.js";
-import { standardScope } from "../challenge/failure-families.js";
-import { firstFailureUs, turnCountOf } from "../challenge/failure-runs.js";
+import { present } from "../../base/assert.ts";
+import type { CompactRun } from "../../base/metrics/replication.ts";
+import { withoutStepRows } from "../../base/metrics/replication.ts";
+import { formatDuration } from "../../base/units/time.ts";
+import { type FailureModel, statedDuration } from "../../cluster/model/failures.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { withWrittenHorizon } from "../../cluster/model/run-length.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import { compileWith, type Version, withFields } from "../../experiments/input/derived-scenario.ts";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.ts";
+import type { ExperimentInputOptions } from "../../experiments/input/options.ts";
+import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.ts";
+import { durationUs } from "../../scenario/scalars.ts";
+import { withDerivedScenario } from "../../scenario/scenario.ts";
+import type { Scenario, ScenarioFields } from "../../scenario/schema/scenario.ts";
+import { ChallengeStopped } from "../challenge/errors.ts";
+import { standardScope } from "../challenge/failure-families.ts";
+import { firstFailureUs, turnCountOf } from "../challenge/failure-runs.ts";
 import {
   type BegunSearch,
   beginSearch,
   type ChallengeOptions,
   challengePlacements,
   findRisks,
-} from "../challenge/placements.js";
-import type { Challenge, Risk, SubjectMiss } from "../challenge/risks.js";
-import { FailureTrials, trialUseFor } from "../challenge/trials.js";
-import { writtenObjectives } from "../challenge/witness.js";
-import { isAbout } from "../judgement/judge.js";
-import { type Reliance, reliancesIn } from "../simplifications/table.js";
-import type { VersionResults } from "../version-results.js";
-import { type Doubt, doubtsAbout } from "./table.js";
+} from "../challenge/placements.ts";
+import type { Challenge, Risk, SubjectMiss } from "../challenge/risks.ts";
+import { FailureTrials, trialUseFor } from "../challenge/trials.ts";
+import { writtenObjectives } from "../challenge/witness.ts";
+import { isAbout } from "../judgement/judge.ts";
+import { type Reliance, reliancesIn } from "../simplifications/table.ts";
+import type { VersionResults } from "../version-results.ts";
+import { type Doubt, doubtsAbout } from "./table.ts";
 
 /** Failures with random times have no search for placements, so more of their runs are repeated. */
 const RANDOM_ROUNDS_MAX = 20;

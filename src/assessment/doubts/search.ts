@@ -21,27 +21,27 @@
  * - With 7m, it is settled. The answer is a PASS which assumes that "requests need no call that is not listed".
  */
 
-import { present } from "../../base/assert.js";
-import type { SimplificationName } from "../../base/simplification-names.js";
-import type { Version } from "../../experiments/input/derived-scenario.js";
-import { concurrently } from "../../experiments/runner/concurrency.js";
-import type { Challenge, Risk } from "../challenge/risks.js";
-import { reaches } from "../depth.js";
-import { fieldOf, type Reliance, SIMPLIFICATIONS } from "../simplifications/table.js";
-import { useKey } from "../simplifications/use-key.js";
-import { challengeAsWritten, type WrittenBaseline, wasDownBeforeFailure } from "./as-written.js";
-import { compatibleParts } from "./compatible-parts.js";
-import { findCounterexample, type ReadingUnderFailure } from "./counterexamples.js";
-import { decidingDoubtOf } from "./deciding-doubt.js";
+import { present } from "../../base/assert.ts";
+import type { SimplificationName } from "../../base/simplification-names.ts";
+import type { Version } from "../../experiments/input/derived-scenario.ts";
+import { concurrently } from "../../experiments/runner/concurrency.ts";
+import type { Challenge, Risk } from "../challenge/risks.ts";
+import { reaches } from "../depth.ts";
+import { fieldOf, type Reliance, SIMPLIFICATIONS } from "../simplifications/table.ts";
+import { useKey } from "../simplifications/use-key.ts";
+import { challengeAsWritten, type WrittenBaseline, wasDownBeforeFailure } from "./as-written.ts";
+import { compatibleParts } from "./compatible-parts.ts";
+import { findCounterexample, type ReadingUnderFailure } from "./counterexamples.ts";
+import { decidingDoubtOf } from "./deciding-doubt.ts";
 import {
   type DecidingDoubt,
   type DoubtFindings,
   isDoubtAbout,
   type OpenDoubt,
   type SettledDoubt,
-} from "./findings.js";
-import type { ScenarioReading } from "./scenario-reading.js";
-import { type Doubt, doubtRowOf } from "./table.js";
+} from "./findings.ts";
+import type { ScenarioReading } from "./scenario-reading.ts";
+import { type Doubt, doubtRowOf } from "./table.ts";
 
 /**
  * Challenges the scenario on other placements, and then under the worse readings of its doubts. With `hasEndedAtFail`, it tries

@@ -1,20 +1,20 @@
 /** The worse readings that change a setting of the scenario, such as a timeout. Each function belongs to one row of table.ts. */
 
-import { parseNamespacedName, withNamespace } from "../../base/metrics/subject.js";
-import { formatDuration, type Micros } from "../../base/units/time.js";
-import { listText, nameText } from "../../base/words.js";
-import { lastRepairUs } from "../../cluster/failures/failure-times.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import type { Model } from "../../cluster/model/model.js";
-import { workloadsBehind } from "../../cluster/model/request-rates.js";
-import { writtenHorizonUs } from "../../cluster/model/run-length.js";
-import { settlingUs } from "../../outages/settling.js";
-import { WRITE_BYTES_MIN } from "../../outages/simplification-facts.js";
-import { durationUs, fullReference } from "../../scenario/scalars.js";
-import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
-import { CONNECTS_IN_TIME, respondsInTime } from "../simplifications/delays.js";
-import { useOfSetting } from "../simplifications/store-settings.js";
-import type { DoubtReading, ReadingChange, ReadingSources } from "./row.js";
+import { parseNamespacedName, withNamespace } from "../../base/metrics/subject.ts";
+import { formatDuration, type Micros } from "../../base/units/time.ts";
+import { listText, nameText } from "../../base/words.ts";
+import { lastRepairUs } from "../../cluster/failures/failure-times.ts";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { workloadsBehind } from "../../cluster/model/request-rates.ts";
+import { writtenHorizonUs } from "../../cluster/model/run-length.ts";
+import { settlingUs } from "../../outages/settling.ts";
+import { WRITE_BYTES_MIN } from "../../outages/simplification-facts.ts";
+import { durationUs, fullReference } from "../../scenario/scalars.ts";
+import type { ScenarioSpec } from "../../scenario/schema/scenario.ts";
+import { CONNECTS_IN_TIME, respondsInTime } from "../simplifications/delays.ts";
+import { useOfSetting } from "../simplifications/store-settings.ts";
+import type { DoubtReading, ReadingChange, ReadingSources } from "./row.ts";
 
 /** The simplification `slowRequests` reports waits from this length on. */
 export const SHORT_TIMEOUT = "1s";

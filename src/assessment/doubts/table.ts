@@ -10,16 +10,16 @@
  * To add a row, give it the name of its simplification, and add a case to test/assessment/doubts/search.slow.test.ts.
  */
 
-import { present } from "../../base/assert.js";
-import type { SimplificationName } from "../../base/simplification-names.js";
-import type { Model } from "../../cluster/model/model.js";
-import { simplificationFactsOf, WRITE_BYTES_MIN } from "../../outages/simplification-facts.js";
-import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
-import { keptBackupReadings, protectedBackupReadings } from "./backup-readings.js";
-import { dependencyReadings } from "./dependency-readings.js";
-import { includedTtlReadings, skippedEntryPointReadings } from "./entry-readings.js";
-import { missingLoadBalancerReadings, missingObjectReadings } from "./input-readings.js";
-import type { DoubtReading, DoubtRow } from "./row.js";
+import { present } from "../../base/assert.ts";
+import type { SimplificationName } from "../../base/simplification-names.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { simplificationFactsOf, WRITE_BYTES_MIN } from "../../outages/simplification-facts.ts";
+import type { ScenarioSpec } from "../../scenario/schema/scenario.ts";
+import { keptBackupReadings, protectedBackupReadings } from "./backup-readings.ts";
+import { dependencyReadings } from "./dependency-readings.ts";
+import { includedTtlReadings, skippedEntryPointReadings } from "./entry-readings.ts";
+import { missingLoadBalancerReadings, missingObjectReadings } from "./input-readings.ts";
+import type { DoubtReading, DoubtRow } from "./row.ts";
 import {
   deletedPrimaryReadings,
   keptLogReadings,
@@ -33,7 +33,7 @@ import {
   slowRequestsReadings,
   storeSettingReadings,
   unfencedReturnReadings,
-} from "./setting-readings.js";
+} from "./setting-readings.ts";
 
 export interface Doubt extends DoubtReading {
   readonly name: SimplificationName;

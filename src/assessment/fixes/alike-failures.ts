@@ -6,11 +6,11 @@
  * not matter, and neither do the sites of centres, because a cluster's pods can move between its sites.
  */
 
-import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
-import type { Model } from "../../cluster/model/model.js";
-import { classifyFailure } from "../../scenario/failure-classes.js";
-import type { VersionResults } from "../version-results.js";
+import type { ClassifiedFailure } from "../../base/failures/failure-selectors.ts";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { classifyFailure } from "../../scenario/failure-classes.ts";
+import type { VersionResults } from "../version-results.ts";
 
 export interface Likeness {
   /** It is the same for alike failures. */

@@ -14,15 +14,15 @@
  * effect, a Pending pod, is treated next. That diagnosis asks for a node, and with both changes no flaw is left.
  */
 
-import { present } from "../../base/assert.js";
-import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
-import type { ChangeSet } from "../../remedies/fixes/change-set.js";
-import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
-import { FIXES } from "../../remedies/fixes/table.js";
-import type { FixName } from "../../remedies/list/remedy.js";
-import { type Flaw, isClearlySmaller } from "./flaws.js";
-import { FixChooser, isSameNeed } from "./next-fix.js";
-import type { FixSearchState } from "./search-state.js";
+import { present } from "../../base/assert.ts";
+import { isClearlyLower } from "../../experiments/statistics/clearly-better.ts";
+import type { ChangeSet } from "../../remedies/fixes/change-set.ts";
+import type { DiagnosedNeed } from "../../remedies/fixes/fix.ts";
+import { FIXES } from "../../remedies/fixes/table.ts";
+import type { FixName } from "../../remedies/list/remedy.ts";
+import { type Flaw, isClearlySmaller } from "./flaws.ts";
+import { FixChooser, isSameNeed } from "./next-fix.ts";
+import type { FixSearchState } from "./search-state.ts";
 import {
   ALL_OWN_RUNS,
   type FixEvidence,
@@ -31,7 +31,7 @@ import {
   type FlawFilter,
   FULL_ASSESSMENT,
   scopeShowing,
-} from "./trials.js";
+} from "./trials.ts";
 
 /**
  * An amount, such as a number of nodes, may be raised this often in a row without an effect. An outage that never ends has

@@ -15,10 +15,10 @@
  * round therefore keeps the spread in step 2, and step 4 finds that it cannot go.
  */
 
-import { present } from "../../base/assert.js";
-import type { ChangeSet, Move } from "../../remedies/fixes/change-set.js";
-import { prune } from "./pruning.js";
-import type { FixSearchState } from "./search-state.js";
+import { present } from "../../base/assert.ts";
+import type { ChangeSet, Move } from "../../remedies/fixes/change-set.ts";
+import { prune } from "./pruning.ts";
+import type { FixSearchState } from "./search-state.ts";
 import {
   ALL_OWN_RUNS,
   type FixEvidence,
@@ -26,7 +26,7 @@ import {
   type FixTrialScope,
   FULL_ASSESSMENT,
   scopeShowing,
-} from "./trials.js";
+} from "./trials.ts";
 
 /** Returns the full assessment of the pruned candidate, or else a trial that shows an unaccepted flaw. */
 export async function confirm<Evidence extends FixEvidence>(

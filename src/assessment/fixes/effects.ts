@@ -6,18 +6,18 @@
  * 45s. With 45s, 45s and 0s, it also has a harm, because a second zone now has an outage.
  */
 
-import { present } from "../../base/assert.js";
-import { appliesTo, type ClassifiedFailure } from "../../base/failures/failure-selectors.js";
-import { sumOf } from "../../base/units/lists.js";
-import type { Verdict } from "../../experiments/runner/objectives.js";
-import { type Criterion, chooseByCriteria } from "../../experiments/statistics/choice.js";
-import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
-import type { Rename } from "../../remedies/fixes/renames.js";
-import type { Effect, Improvement, Measure } from "../../remedies/improvements/types.js";
-import type { Objective } from "../../scenario/objectives.js";
-import type { VersionResults } from "../version-results.js";
-import { type Likeness, likenessOf } from "./alike-failures.js";
-import { measuredValuesOf, sizeOf } from "./measured-values.js";
+import { present } from "../../base/assert.ts";
+import { appliesTo, type ClassifiedFailure } from "../../base/failures/failure-selectors.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import type { Verdict } from "../../experiments/runner/objectives.ts";
+import { type Criterion, chooseByCriteria } from "../../experiments/statistics/choice.ts";
+import { isClearlyLower } from "../../experiments/statistics/clearly-better.ts";
+import type { Rename } from "../../remedies/fixes/renames.ts";
+import type { Effect, Improvement, Measure } from "../../remedies/improvements/types.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import type { VersionResults } from "../version-results.ts";
+import { type Likeness, likenessOf } from "./alike-failures.ts";
+import { measuredValuesOf, sizeOf } from "./measured-values.ts";
 
 /** The smallest difference that is an effect, in the order in which the measures are shown. Times are in seconds. */
 const DIFFERENCES_MIN: Readonly<Record<Measure, number>> = {

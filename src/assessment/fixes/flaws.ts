@@ -1,9 +1,9 @@
 /** What the search for fixes tries to remove. Scenarios (scenario-flaws.ts) and designs both report their misses in this form. */
 
-import type { BlockedOperation } from "../../base/operations.js";
-import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
-import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
-import type { Reason } from "../judgement/reasons.js";
+import type { BlockedOperation } from "../../base/operations.ts";
+import { isClearlyLower } from "../../experiments/statistics/clearly-better.ts";
+import type { DiagnosedNeed } from "../../remedies/fixes/fix.ts";
+import type { Reason } from "../judgement/reasons.ts";
 
 /** One thing that is wrong with a candidate, such as "the RTO of web is missed when zone a is lost". */
 export interface Flaw {

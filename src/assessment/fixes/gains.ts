@@ -12,14 +12,14 @@
  * effect, and is not listed. The replica shortens the outage to 50 seconds, and is.
  */
 
-import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
-import type { ChangeSet } from "../../remedies/fixes/change-set.js";
-import type { FixName } from "../../remedies/list/remedy.js";
-import { Backtracking } from "./backtracking.js";
-import { type Flaw, INVALID_CANDIDATE } from "./flaws.js";
-import { rankedNeeds } from "./next-fix.js";
-import { prune } from "./pruning.js";
-import type { FixSearchState } from "./search-state.js";
+import { isClearlyLower } from "../../experiments/statistics/clearly-better.ts";
+import type { ChangeSet } from "../../remedies/fixes/change-set.ts";
+import type { FixName } from "../../remedies/list/remedy.ts";
+import { Backtracking } from "./backtracking.ts";
+import { type Flaw, INVALID_CANDIDATE } from "./flaws.ts";
+import { rankedNeeds } from "./next-fix.ts";
+import { prune } from "./pruning.ts";
+import type { FixSearchState } from "./search-state.ts";
 import {
   ALL_OWN_RUNS,
   type FixEvidence,
@@ -27,7 +27,7 @@ import {
   type FlawFilter,
   FULL_ASSESSMENT,
   scopeShowing,
-} from "./trials.js";
+} from "./trials.ts";
 
 /** Yields the full assessment of each candidate that has shown a gain in the own runs. */
 export async function* gainsOf<Evidence extends FixEvidence>(

@@ -1,13 +1,13 @@
 /** Decides which harms a report gives advice for, when it has not simulated any fix. */
 
-import { capitalised } from "../../base/words.js";
-import { DATA_METRICS } from "../../experiments/runner/objectives.js";
-import type { FailureOutcome } from "../../outages/types.js";
-import { REQUIREMENT_REMEDIES } from "../../remedies/list/capacity.js";
-import type { Remedy } from "../../remedies/list/remedy.js";
-import type { Judgement } from "../judgement/judge.js";
-import { REASONS, type Reason } from "../judgement/reasons.js";
-import { fails } from "../label.js";
+import { capitalised } from "../../base/words.ts";
+import { DATA_METRICS } from "../../experiments/runner/objectives.ts";
+import type { FailureOutcome } from "../../outages/types.ts";
+import { REQUIREMENT_REMEDIES } from "../../remedies/list/capacity.ts";
+import type { Remedy } from "../../remedies/list/remedy.ts";
+import type { Judgement } from "../judgement/judge.ts";
+import { REASONS, type Reason } from "../judgement/reasons.ts";
+import { fails } from "../label.ts";
 
 /** Whether failed requests and lost data deserve a remedy. If objectives are missed, a harm that misses none does not. */
 export function harmsToRemedy(failures: readonly FailureOutcome[]): { requests: boolean; data: boolean } {

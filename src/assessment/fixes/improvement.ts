@@ -1,12 +1,12 @@
 /** Collects what a candidate changes, achieves and costs, as the plain data by which it is ranked and reported. */
 
-import { type ChangeSet, caveatsOf, changeText, questionsIn } from "../../remedies/fixes/change-set.js";
-import { costOf } from "../../remedies/improvements/cost.js";
-import { markedEdits } from "../../remedies/improvements/described-changes.js";
-import type { Improvement } from "../../remedies/improvements/types.js";
-import type { VersionResults } from "../version-results.js";
-import { effectsBetween } from "./effects.js";
-import { missedIn } from "./measured-values.js";
+import { type ChangeSet, caveatsOf, changeText, questionsIn } from "../../remedies/fixes/change-set.ts";
+import { costOf } from "../../remedies/improvements/cost.ts";
+import { markedEdits } from "../../remedies/improvements/described-changes.ts";
+import type { Improvement } from "../../remedies/improvements/types.ts";
+import type { VersionResults } from "../version-results.ts";
+import { effectsBetween } from "./effects.ts";
+import { missedIn } from "./measured-values.ts";
 
 /** `patched` is the part of the candidate that a patch has. By default, that is all but the work by hand. */
 export function improvementOf(

@@ -1,12 +1,12 @@
 /** Reads the values by which two versions of a scenario are compared (effects.ts), and puts them on one scale. */
 
-import { MILLISECOND, SECOND } from "../../base/units/time.js";
-import type { RecoveryRow } from "../../outages/types.js";
-import { type Rename, renamed } from "../../remedies/fixes/renames.js";
-import type { Effect, Level, Measure } from "../../remedies/improvements/types.js";
-import type { Objective } from "../../scenario/objectives.js";
-import type { VersionResults } from "../version-results.js";
-import { comparedAs } from "./alike-failures.js";
+import { MILLISECOND, SECOND } from "../../base/units/time.ts";
+import type { RecoveryRow } from "../../outages/types.ts";
+import { type Rename, renamed } from "../../remedies/fixes/renames.ts";
+import type { Effect, Level, Measure } from "../../remedies/improvements/types.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import type { VersionResults } from "../version-results.ts";
+import { comparedAs } from "./alike-failures.ts";
 
 /** One measure of one subject under one failure. The measure `objective` has the value 1, and exists only for a miss. */
 export interface MeasuredValue extends Omit<Effect, "before" | "after"> {

@@ -11,28 +11,28 @@
  */
 
 import { greatest } from "d3-array";
-import { ownerOf } from "../../base/metrics/bad-states.js";
-import { type CauseRow, failedIn } from "../../base/metrics/causes.js";
-import type { CompactRun } from "../../base/metrics/replication.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { failuresWith } from "../../cluster/model/failures.js";
-import type { Model } from "../../cluster/model/model.js";
-import { failureOfRun, separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
-import { compileLabelSelector } from "../../kube/api/selectors.js";
-import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { hasLostData } from "../../outages/data-losses.js";
-import { diagnose, diagnosePending } from "../../outages/diagnosis/diagnose.js";
-import { capacityExpiry } from "../../outages/diagnosis/expiry.js";
-import { diagnoseStates } from "../../outages/diagnosis/states.js";
-import type { FailureOutcome } from "../../outages/types.js";
-import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
-import { needsFor, needsForLatePods } from "../../remedies/list/list.js";
-import { lossOf, storeThatLost } from "../../remedies/list/losses.js";
-import { FIX_RANKS, listed, type Need, needOf } from "../../remedies/list/remedy.js";
-import { stoppedWayBackRemedies } from "../../remedies/list/way-back.js";
-import { isMissed } from "../judgement/judge.js";
-import type { VersionResults } from "../version-results.js";
+import { ownerOf } from "../../base/metrics/bad-states.ts";
+import { type CauseRow, failedIn } from "../../base/metrics/causes.ts";
+import type { CompactRun } from "../../base/metrics/replication.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { failuresWith } from "../../cluster/model/failures.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { failureOfRun, separateFailuresOf } from "../../experiments/statistics/failure-runs.ts";
+import { compileLabelSelector } from "../../kube/api/selectors.ts";
+import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { hasLostData } from "../../outages/data-losses.ts";
+import { diagnose, diagnosePending } from "../../outages/diagnosis/diagnose.ts";
+import { capacityExpiry } from "../../outages/diagnosis/expiry.ts";
+import { diagnoseStates } from "../../outages/diagnosis/states.ts";
+import type { FailureOutcome } from "../../outages/types.ts";
+import type { DiagnosedNeed } from "../../remedies/fixes/fix.ts";
+import { needsFor, needsForLatePods } from "../../remedies/list/list.ts";
+import { lossOf, storeThatLost } from "../../remedies/list/losses.ts";
+import { FIX_RANKS, listed, type Need, needOf } from "../../remedies/list/remedy.ts";
+import { stoppedWayBackRemedies } from "../../remedies/list/way-back.ts";
+import { isMissed } from "../judgement/judge.ts";
+import type { VersionResults } from "../version-results.ts";
 
 export interface HarmToFix {
   /** Failed requests, lost data, or a bad state such as a Pending pod. */

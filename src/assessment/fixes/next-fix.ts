@@ -28,14 +28,14 @@
  * flaw is replicas for `api`. The candidates add, in this order: replicas for `web` and `api`; tolerations for `web`; nodes.
  */
 
-import { inapplicableAdvice } from "../../remedies/fixes/advice-only.js";
-import { ChangeSet, type OnObstacle } from "../../remedies/fixes/change-set.js";
-import type { Alternative, DiagnosedNeed } from "../../remedies/fixes/fix.js";
-import { FIXES } from "../../remedies/fixes/table.js";
-import { FIX_RANKS, type FixName } from "../../remedies/list/remedy.js";
-import { asRendered } from "../../repository/fixes/scenario-writer.js";
-import type { Flaw } from "./flaws.js";
-import type { FixSearchState } from "./search-state.js";
+import { inapplicableAdvice } from "../../remedies/fixes/advice-only.ts";
+import { ChangeSet, type OnObstacle } from "../../remedies/fixes/change-set.ts";
+import type { Alternative, DiagnosedNeed } from "../../remedies/fixes/fix.ts";
+import { FIXES } from "../../remedies/fixes/table.ts";
+import { FIX_RANKS, type FixName } from "../../remedies/list/remedy.ts";
+import { asRendered } from "../../repository/fixes/scenario-writer.ts";
+import type { Flaw } from "./flaws.ts";
+import type { FixSearchState } from "./search-state.ts";
 
 /** If this many workloads lack nodes, the cluster is too small, and one change to it is better than a change to each of them. */
 const WORKLOADS_LACKING_NODES_MIN = 3;

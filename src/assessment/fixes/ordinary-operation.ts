@@ -10,18 +10,18 @@
  * later a pod is still on the node. The diagnosis of that run tells the search what else to try.
  */
 
-import { present } from "../../base/assert.js";
-import { type BlockedOperation, countsPods, type Operation, operationKey } from "../../base/operations.js";
-import type { ScenarioModel } from "../../cluster/model/model.js";
-import { concurrently } from "../../experiments/runner/concurrency.js";
-import type { RunnerOptions } from "../../experiments/runner/runner.js";
-import { workOfRuns } from "../../experiments/runner/work-estimate.js";
-import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
-import type { RehearsedOperation } from "../../placement/sampling/operations.js";
-import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
-import { unlessStopped } from "../challenge/errors.js";
-import { runSampling } from "../challenge/screened-samples.js";
-import { quietScenario, type SimulatedOperation, STARTED_US, simulateOperation } from "./quiet-runs.js";
+import { present } from "../../base/assert.ts";
+import { type BlockedOperation, countsPods, type Operation, operationKey } from "../../base/operations.ts";
+import type { ScenarioModel } from "../../cluster/model/model.ts";
+import { concurrently } from "../../experiments/runner/concurrency.ts";
+import type { RunnerOptions } from "../../experiments/runner/runner.ts";
+import { workOfRuns } from "../../experiments/runner/work-estimate.ts";
+import { isClearlyLower } from "../../experiments/statistics/clearly-better.ts";
+import type { RehearsedOperation } from "../../placement/sampling/operations.ts";
+import type { DiagnosedNeed } from "../../remedies/fixes/fix.ts";
+import { unlessStopped } from "../challenge/errors.ts";
+import { runSampling } from "../challenge/screened-samples.ts";
+import { quietScenario, type SimulatedOperation, STARTED_US, simulateOperation } from "./quiet-runs.ts";
 
 export interface OperationHarm {
   readonly operation: BlockedOperation;

@@ -1,8 +1,8 @@
 /** Decides whether the trials with other seeds have confirmed a set of changes. */
 
-import type { Reason } from "../judgement/reasons.js";
-import { harmNameOf, threatensObjective } from "./scenario-flaws.js";
-import type { FixTrial } from "./trials.js";
+import type { Reason } from "../judgement/reasons.ts";
+import { harmNameOf, threatensObjective } from "./scenario-flaws.ts";
+import type { FixTrial } from "./trials.ts";
 
 /**
  * Returns the reasons that only the trials with other seeds have, the misses first. `trials` are those of one candidate.

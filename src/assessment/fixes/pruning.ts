@@ -18,13 +18,13 @@
  * Every later attempt leaves fewer than four nodes, and fails.
  */
 
-import { present } from "../../base/assert.js";
-import type { ChangeSet, Move } from "../../remedies/fixes/change-set.js";
-import { FIXES } from "../../remedies/fixes/table.js";
-import { FIX_RANKS } from "../../remedies/list/remedy.js";
-import { asRendered } from "../../repository/fixes/scenario-writer.js";
-import type { FixSearchState } from "./search-state.js";
-import type { FixTrial, FixTrialScope, FlawFilter } from "./trials.js";
+import { present } from "../../base/assert.ts";
+import type { ChangeSet, Move } from "../../remedies/fixes/change-set.ts";
+import { FIXES } from "../../remedies/fixes/table.ts";
+import { FIX_RANKS } from "../../remedies/list/remedy.ts";
+import { asRendered } from "../../repository/fixes/scenario-writer.ts";
+import type { FixSearchState } from "./search-state.ts";
+import type { FixTrial, FixTrialScope, FlawFilter } from "./trials.ts";
 
 /** How to find out whether a change is needed. */
 export interface PruningTest {

@@ -6,22 +6,22 @@
  * later, and ends after another hour. The drain has finished if no pod of the workload is left on the node.
  */
 
-import { present } from "../../base/assert.js";
-import type { PodRow, Replication } from "../../base/metrics/replication.js";
-import { formatSubject } from "../../base/metrics/subject.js";
-import { countsPods, type Operation } from "../../base/operations.js";
-import { HOUR, MINUTE } from "../../base/units/time.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import type { Model, ScenarioModel } from "../../cluster/model/model.js";
-import type { RolloutModel } from "../../cluster/model/workload.js";
-import type { RunnerOptions } from "../../experiments/runner/runner.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
-import { assess } from "../assess.js";
-import { ChallengeStopped, FailedTrial } from "../challenge/errors.js";
-import { compactRun } from "../own-runs.js";
-import { resultsOfAssessment, type VersionResults } from "../version-results.js";
-import { needsOf } from "./needs.js";
+import { present } from "../../base/assert.ts";
+import type { PodRow, Replication } from "../../base/metrics/replication.ts";
+import { formatSubject } from "../../base/metrics/subject.ts";
+import { countsPods, type Operation } from "../../base/operations.ts";
+import { HOUR, MINUTE } from "../../base/units/time.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import type { Model, ScenarioModel } from "../../cluster/model/model.ts";
+import type { RolloutModel } from "../../cluster/model/workload.ts";
+import type { RunnerOptions } from "../../experiments/runner/runner.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { DiagnosedNeed } from "../../remedies/fixes/fix.ts";
+import { assess } from "../assess.ts";
+import { ChallengeStopped, FailedTrial } from "../challenge/errors.ts";
+import { compactRun } from "../own-runs.ts";
+import { resultsOfAssessment, type VersionResults } from "../version-results.ts";
+import { needsOf } from "./needs.ts";
 
 /** By this time, the members of a store that start in turn are running too. */
 export const STARTED_US = 20 * MINUTE;

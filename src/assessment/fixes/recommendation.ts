@@ -14,24 +14,24 @@
  * `scheduler` gives a PASS, and is named as left out. With `--unsafe-fixes`, it is the solution.
  */
 
-import type { ChangeSet } from "../../remedies/fixes/change-set.js";
-import type { Improvement, Solution } from "../../remedies/improvements/types.js";
-import { harmKindOf } from "../judgement/harm-kind.js";
-import type { Judgement } from "../judgement/judge.js";
-import { judgeResults, requirementsIn } from "../judgement/judge-scenario.js";
-import { missingChallenge, type Reason } from "../judgement/reasons.js";
-import { requiresAnything } from "../judgement/requirements.js";
-import { fixLabelOf, labelOf } from "../label.js";
-import type { VersionResults } from "../version-results.js";
-import { bestFirst } from "./effects.js";
-import type { Flaw } from "./flaws.js";
-import { improvementOf } from "./improvement.js";
-import { missedIn } from "./measured-values.js";
-import { reasonsWithOtherSeeds } from "./other-seeds.js";
-import { isCorrectableSetting, isUnboundedHarm, threatensObjective } from "./scenario-flaws.js";
-import type { ScenarioEvidence } from "./scenario-trials.js";
-import { type FixGoal, type FixSearchResult, flawsOf } from "./search.js";
-import type { FixTrial } from "./trials.js";
+import type { ChangeSet } from "../../remedies/fixes/change-set.ts";
+import type { Improvement, Solution } from "../../remedies/improvements/types.ts";
+import { harmKindOf } from "../judgement/harm-kind.ts";
+import type { Judgement } from "../judgement/judge.ts";
+import { judgeResults, requirementsIn } from "../judgement/judge-scenario.ts";
+import { missingChallenge, type Reason } from "../judgement/reasons.ts";
+import { requiresAnything } from "../judgement/requirements.ts";
+import { fixLabelOf, labelOf } from "../label.ts";
+import type { VersionResults } from "../version-results.ts";
+import { bestFirst } from "./effects.ts";
+import type { Flaw } from "./flaws.ts";
+import { improvementOf } from "./improvement.ts";
+import { missedIn } from "./measured-values.ts";
+import { reasonsWithOtherSeeds } from "./other-seeds.ts";
+import { isCorrectableSetting, isUnboundedHarm, threatensObjective } from "./scenario-flaws.ts";
+import type { ScenarioEvidence } from "./scenario-trials.ts";
+import { type FixGoal, type FixSearchResult, flawsOf } from "./search.ts";
+import type { FixTrial } from "./trials.ts";
 
 /** What the search was asked. */
 export interface FixRequest {

@@ -20,10 +20,10 @@
  * target is accepted at the size 80.
  */
 
-import type { ChangeSet } from "../../remedies/fixes/change-set.js";
-import { Backtracking, type PartialGain } from "./backtracking.js";
-import { type Flaw, isClearlySmaller } from "./flaws.js";
-import type { FixSearchState } from "./search-state.js";
+import type { ChangeSet } from "../../remedies/fixes/change-set.ts";
+import { Backtracking, type PartialGain } from "./backtracking.ts";
+import { type Flaw, isClearlySmaller } from "./flaws.ts";
+import type { FixSearchState } from "./search-state.ts";
 import {
   ALL_OWN_RUNS,
   type FixEvidence,
@@ -31,7 +31,7 @@ import {
   type FlawFilter,
   newOrLargerFlaws,
   scopeShowing,
-} from "./trials.js";
+} from "./trials.ts";
 
 /** `start` is the trial that shows the target. Returns a trial of the candidate with which the search goes on. */
 export async function removeOrAccept<Evidence extends FixEvidence>(

@@ -7,27 +7,27 @@
  * to another node and cuts the RTO to 80 seconds, the key is the same, and the size 80.
  */
 
-import { present } from "../../base/assert.js";
-import { hasTrait } from "../../base/failures/failure-kinds.js";
-import { operationKey } from "../../base/operations.js";
-import { DATA_METRICS } from "../../experiments/runner/objectives.js";
-import { hasLostData } from "../../outages/data-losses.js";
-import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
-import { needsForDoubt } from "../../remedies/list/doubts.js";
-import { type Need, needOf } from "../../remedies/list/remedy.js";
-import { unrestoredRemedy } from "../../remedies/list/way-back.js";
-import { isChosen } from "../challenge/chosen-runs.js";
-import { harmKindOf } from "../judgement/harm-kind.js";
-import { judgeResults } from "../judgement/judge-scenario.js";
-import { fullKindOf, REASONS, type Reason } from "../judgement/reasons.js";
-import { fails } from "../label.js";
-import type { VersionResults } from "../version-results.js";
-import { comparedAs } from "./alike-failures.js";
-import { type Flaw, worstOfEach } from "./flaws.js";
-import { sizeOf as sizeOfLevel, sizeOfRpo, sizeOfRto } from "./measured-values.js";
-import { type HarmToFix, needsOf } from "./needs.js";
-import type { OperationHarm } from "./ordinary-operation.js";
-import type { DiagnosedWitness } from "./witness-needs.js";
+import { present } from "../../base/assert.ts";
+import { hasTrait } from "../../base/failures/failure-kinds.ts";
+import { operationKey } from "../../base/operations.ts";
+import { DATA_METRICS } from "../../experiments/runner/objectives.ts";
+import { hasLostData } from "../../outages/data-losses.ts";
+import type { DiagnosedNeed } from "../../remedies/fixes/fix.ts";
+import { needsForDoubt } from "../../remedies/list/doubts.ts";
+import { type Need, needOf } from "../../remedies/list/remedy.ts";
+import { unrestoredRemedy } from "../../remedies/list/way-back.ts";
+import { isChosen } from "../challenge/chosen-runs.ts";
+import { harmKindOf } from "../judgement/harm-kind.ts";
+import { judgeResults } from "../judgement/judge-scenario.ts";
+import { fullKindOf, REASONS, type Reason } from "../judgement/reasons.ts";
+import { fails } from "../label.ts";
+import type { VersionResults } from "../version-results.ts";
+import { comparedAs } from "./alike-failures.ts";
+import { type Flaw, worstOfEach } from "./flaws.ts";
+import { sizeOf as sizeOfLevel, sizeOfRpo, sizeOfRto } from "./measured-values.ts";
+import { type HarmToFix, needsOf } from "./needs.ts";
+import type { OperationHarm } from "./ordinary-operation.ts";
+import type { DiagnosedWitness } from "./witness-needs.ts";
 
 /** The size of a flaw that is either there or not. */
 const SIZE_WITHOUT_AMOUNT = 1;

@@ -7,33 +7,33 @@
  * six. The full assessment then simulates only the challenge.
  */
 
-import type { CompactRun } from "../../base/metrics/replication.js";
-import type { Model } from "../../cluster/model/model.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import type { Version } from "../../experiments/input/derived-scenario.js";
-import { compareTableOrder, planRuns, type RunOutcome } from "../../experiments/runner/runs.js";
-import { failureOfRun, separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
-import { compileWithFailures } from "../../outages/compile-failures.js";
-import type { ChangeSet } from "../../remedies/fixes/change-set.js";
-import { type AssessedScenario, type AssessOptions, assess, type ChallengeRecord } from "../assess.js";
-import { unlessStopped } from "../challenge/errors.js";
-import { compactRun } from "../own-runs.js";
-import type { VersionResults } from "../version-results.js";
-import { resultsOfAssessment, versionResults } from "../version-results.js";
-import { comparedAs } from "./alike-failures.js";
-import { type Flaw, INVALID_CANDIDATE } from "./flaws.js";
-import { OrdinaryOperation } from "./ordinary-operation.js";
+import type { CompactRun } from "../../base/metrics/replication.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import type { Version } from "../../experiments/input/derived-scenario.ts";
+import { compareTableOrder, planRuns, type RunOutcome } from "../../experiments/runner/runs.ts";
+import { failureOfRun, separateFailuresOf } from "../../experiments/statistics/failure-runs.ts";
+import { compileWithFailures } from "../../outages/compile-failures.ts";
+import type { ChangeSet } from "../../remedies/fixes/change-set.ts";
+import { type AssessedScenario, type AssessOptions, assess, type ChallengeRecord } from "../assess.ts";
+import { unlessStopped } from "../challenge/errors.ts";
+import { compactRun } from "../own-runs.ts";
+import type { VersionResults } from "../version-results.ts";
+import { resultsOfAssessment, versionResults } from "../version-results.ts";
+import { comparedAs } from "./alike-failures.ts";
+import { type Flaw, INVALID_CANDIDATE } from "./flaws.ts";
+import { OrdinaryOperation } from "./ordinary-operation.ts";
 import {
   flawOfBlockedOperation,
   flawsOfHarms,
   flawsOfReasons,
   reasonsAsFlaws,
   uncoveredHarmsIn,
-} from "./scenario-flaws.js";
-import type { FixGoal } from "./search.js";
-import { doubtStatedAway } from "./stated-doubts.js";
-import { ALL_OWN_RUNS, type FixEvidence, type FixTrialScope } from "./trials.js";
-import { diagnoseWitnesses } from "./witness-needs.js";
+} from "./scenario-flaws.ts";
+import type { FixGoal } from "./search.ts";
+import { doubtStatedAway } from "./stated-doubts.ts";
+import { ALL_OWN_RUNS, type FixEvidence, type FixTrialScope } from "./trials.ts";
+import { diagnoseWitnesses } from "./witness-needs.ts";
 
 export interface ScenarioEvidence extends FixEvidence {
   /** It is absent in a trial with other seeds, and if there is an `error`. */

@@ -1,7 +1,7 @@
 /** What the phases of one search for fixes share (search.ts). Each member names the file that writes it. */
 
-import type { Move } from "../../remedies/fixes/change-set.js";
-import type { Flaw } from "./flaws.js";
+import type { Move } from "../../remedies/fixes/change-set.ts";
+import type { Flaw } from "./flaws.ts";
 import {
   type EvaluateFix,
   type FixEvidence,
@@ -9,7 +9,7 @@ import {
   type FlawFilter,
   newOrLargerFlaws,
   TrialLog,
-} from "./trials.js";
+} from "./trials.ts";
 
 /** A fix that applies to a flaw, but could not be simulated. */
 export interface UntriedFix {

@@ -34,21 +34,21 @@
  * shorten its outages instead (gains.ts). recommendation.ts chooses the goal, and decides which answers are recommended.
  */
 
-import { assert } from "../../base/assert.js";
-import type { ChangeSet } from "../../remedies/fixes/change-set.js";
-import { unlessStopped } from "../challenge/errors.js";
-import { confirm } from "./confirmation.js";
-import type { Flaw } from "./flaws.js";
-import { gainsOf } from "./gains.js";
-import { removeOrAccept } from "./removal.js";
-import { FixSearchState, type UntriedFix } from "./search-state.js";
+import { assert } from "../../base/assert.ts";
+import type { ChangeSet } from "../../remedies/fixes/change-set.ts";
+import { unlessStopped } from "../challenge/errors.ts";
+import { confirm } from "./confirmation.ts";
+import type { Flaw } from "./flaws.ts";
+import { gainsOf } from "./gains.ts";
+import { removeOrAccept } from "./removal.ts";
+import { FixSearchState, type UntriedFix } from "./search-state.ts";
 import {
   ALL_OWN_RUNS,
   type EvaluateFix,
   type FixEvidence,
   type FixTrial,
   FULL_ASSESSMENT,
-} from "./trials.js";
+} from "./trials.ts";
 
 /**
  * The budget of a search. Each new candidate that adds a change uses one unit (next-fix.ts), and so does each removed flaw

@@ -10,13 +10,13 @@
  * worse reading, and then add a keepalive timeout. It may not write `keepAliveFraction: 0`.
  */
 
-import { isDeepEqual, valueAt } from "../../base/units/plain-data.js";
-import type { Model } from "../../cluster/model/model.js";
-import { withFields } from "../../experiments/input/derived-scenario.js";
-import { SETTLED_BY_HAND } from "../../remedies/list/doubts.js";
-import type { FixName } from "../../remedies/list/remedy.js";
-import type { Scenario } from "../../scenario/schema/scenario.js";
-import { type Doubt, doubtRowOf, doubtsAbout } from "../doubts/table.js";
+import { isDeepEqual, valueAt } from "../../base/units/plain-data.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { withFields } from "../../experiments/input/derived-scenario.ts";
+import { SETTLED_BY_HAND } from "../../remedies/list/doubts.ts";
+import type { FixName } from "../../remedies/list/remedy.ts";
+import type { Scenario } from "../../scenario/schema/scenario.ts";
+import { type Doubt, doubtRowOf, doubtsAbout } from "../doubts/table.ts";
 
 interface ScenarioWithModel {
   readonly scenario: Scenario;

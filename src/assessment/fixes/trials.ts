@@ -3,10 +3,10 @@
  * does not know how that is done: its caller passes an {@link EvaluateFix}, such as that of scenario-trials.ts.
  */
 
-import { present } from "../../base/assert.js";
-import type { ChangeSet } from "../../remedies/fixes/change-set.js";
-import { ChallengeStopped } from "../challenge/errors.js";
-import { type Flaw, isClearlySmaller } from "./flaws.js";
+import { present } from "../../base/assert.ts";
+import type { ChangeSet } from "../../remedies/fixes/change-set.ts";
+import { ChallengeStopped } from "../challenge/errors.ts";
+import { type Flaw, isClearlySmaller } from "./flaws.ts";
 
 /** What a trial simulates. A small scope is cheap, and can refute a candidate, but not confirm it. */
 export interface FixTrialScope {

@@ -3,23 +3,23 @@
  * the objective. The challenge keeps no run of it, so it is simulated again, and diagnosed like any other miss.
  */
 
-import { present } from "../../base/assert.js";
-import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
-import { needsForDoubt } from "../../remedies/list/doubts.js";
-import { listed, type Need, needOf, type Remedies } from "../../remedies/list/remedy.js";
+import { present } from "../../base/assert.ts";
+import type { DiagnosedNeed } from "../../remedies/fixes/fix.ts";
+import { needsForDoubt } from "../../remedies/list/doubts.ts";
+import { listed, type Need, needOf, type Remedies } from "../../remedies/list/remedy.ts";
 import {
   keepPodsApart,
   PENDING_BEFORE_FAILURE,
   SWITCH_BACK,
   UNDO_SCALE_DOWN,
-} from "../../remedies/list/risks.js";
-import type { AssessedScenario, AssessOptions, ChallengeRecord } from "../assess.js";
-import type { Risk } from "../challenge/risks.js";
-import { FailureTrials } from "../challenge/trials.js";
-import { harmKindOf } from "../judgement/harm-kind.js";
-import { judgeResults } from "../judgement/judge-scenario.js";
-import type { VersionResults } from "../version-results.js";
-import { needsOf } from "./needs.js";
+} from "../../remedies/list/risks.ts";
+import type { AssessedScenario, AssessOptions, ChallengeRecord } from "../assess.ts";
+import type { Risk } from "../challenge/risks.ts";
+import { FailureTrials } from "../challenge/trials.ts";
+import { harmKindOf } from "../judgement/harm-kind.ts";
+import { judgeResults } from "../judgement/judge-scenario.ts";
+import type { VersionResults } from "../version-results.ts";
+import { needsOf } from "./needs.ts";
 
 export interface DiagnosedWitness {
   /** The subject of the risk or doubt. */

@@ -10,19 +10,19 @@
  * patch has the replica. The standby gains the difference between that outage and a failover.
  */
 
-import { present } from "../../base/assert.js";
-import { nameText } from "../../base/words.js";
-import type { ChangeSet, ShownChange } from "../../remedies/fixes/change-set.js";
-import type { Effect } from "../../remedies/improvements/types.js";
-import { asRendered } from "../../repository/fixes/scenario-writer.js";
-import { harmKindOf } from "../judgement/harm-kind.js";
-import { REASONS } from "../judgement/reasons.js";
-import { fails } from "../label.js";
-import { effectsBetween } from "./effects.js";
-import { type Flaw, isClearlySmaller } from "./flaws.js";
-import { harmNameOf } from "./scenario-flaws.js";
-import type { ScenarioEvidence } from "./scenario-trials.js";
-import { ALL_OWN_RUNS, type EvaluateFix, type FixTrial, FULL_ASSESSMENT, TrialLog } from "./trials.js";
+import { present } from "../../base/assert.ts";
+import { nameText } from "../../base/words.ts";
+import type { ChangeSet, ShownChange } from "../../remedies/fixes/change-set.ts";
+import type { Effect } from "../../remedies/improvements/types.ts";
+import { asRendered } from "../../repository/fixes/scenario-writer.ts";
+import { harmKindOf } from "../judgement/harm-kind.ts";
+import { REASONS } from "../judgement/reasons.ts";
+import { fails } from "../label.ts";
+import { effectsBetween } from "./effects.ts";
+import { type Flaw, isClearlySmaller } from "./flaws.ts";
+import { harmNameOf } from "./scenario-flaws.ts";
+import type { ScenarioEvidence } from "./scenario-trials.ts";
+import { ALL_OWN_RUNS, type EvaluateFix, type FixTrial, FULL_ASSESSMENT, TrialLog } from "./trials.ts";
 
 type ScenarioTrial = FixTrial<ScenarioEvidence>;
 

@@ -6,10 +6,10 @@
  * interval must become three times narrower, which takes about 90 runs.
  */
 
-import type { Version } from "../../experiments/input/derived-scenario.js";
-import type { Verdict } from "../../experiments/runner/objectives.js";
-import { rowsByFailure, separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
-import type { SummaryRow } from "../../experiments/statistics/summary.js";
+import type { Version } from "../../experiments/input/derived-scenario.ts";
+import type { Verdict } from "../../experiments/runner/objectives.ts";
+import { rowsByFailure, separateFailuresOf } from "../../experiments/statistics/failure-runs.ts";
+import type { SummaryRow } from "../../experiments/statistics/summary.ts";
 
 /** If the failures take turns, a row describes the runs of one of them. */
 export type FailureSummaryRow = SummaryRow & Pick<Verdict, "failure">;

@@ -7,14 +7,14 @@
  * shows that, and the label is still PASS. The loss of a part of a covered place is the exception (lost-parts.ts).
  */
 
-import { appliesTo, type ClassifiedFailure } from "../../base/failures/failure-selectors.js";
-import { injectedIn } from "../../experiments/statistics/failure-runs.js";
-import type { OutageRun } from "../../outages/recovery-time.js";
-import type { FailureFacts, TrialFacts } from "../../outages/trial-facts.js";
-import type { Objective } from "../../scenario/objectives.js";
-import type { PolicyOutcome } from "./judge.js";
-import { hasRequirement } from "./required-recovery.js";
-import type { Requirements } from "./requirements.js";
+import { appliesTo, type ClassifiedFailure } from "../../base/failures/failure-selectors.ts";
+import { injectedIn } from "../../experiments/statistics/failure-runs.ts";
+import type { OutageRun } from "../../outages/recovery-time.ts";
+import type { FailureFacts, TrialFacts } from "../../outages/trial-facts.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import type { PolicyOutcome } from "./judge.ts";
+import { hasRequirement } from "./required-recovery.ts";
+import type { Requirements } from "./requirements.ts";
 
 type OutcomeFailures = Pick<PolicyOutcome, "failure" | "hasOwnRuns" | "occurred" | "absent">;
 

@@ -12,11 +12,11 @@
  * The order of the keys is visible in the JSON output.
  */
 
-import { present } from "../../base/assert.js";
-import { isPlacedStore } from "../../base/metrics/subject.js";
-import { DATA_METRICS } from "../../experiments/runner/objectives.js";
-import { injectedIn } from "../../experiments/statistics/failure-runs.js";
-import { busiestIn } from "../../outages/aftermath.js";
+import { present } from "../../base/assert.ts";
+import { isPlacedStore } from "../../base/metrics/subject.ts";
+import { DATA_METRICS } from "../../experiments/runner/objectives.ts";
+import { injectedIn } from "../../experiments/statistics/failure-runs.ts";
+import { busiestIn } from "../../outages/aftermath.ts";
 import {
   measureFailure,
   measureRows,
@@ -26,30 +26,30 @@ import {
   type RunsUnderFailure,
   rowWithoutValues,
   slowerRowFirst,
-} from "../../outages/failure-effects.js";
-import { disasterResults } from "../../outages/timeline.js";
-import type { FailureFacts } from "../../outages/trial-facts.js";
+} from "../../outages/failure-effects.ts";
+import { disasterResults } from "../../outages/timeline.ts";
+import type { FailureFacts } from "../../outages/trial-facts.ts";
 import {
   type FailureOutcome,
   type MeasuredRow,
   REQUIREMENTS,
   type RecoveryRow,
   type StoreOutcome,
-} from "../../outages/types.js";
-import { isChosen } from "../challenge/chosen-runs.js";
-import { harmsIn } from "./harms.js";
+} from "../../outages/types.ts";
+import { isChosen } from "../challenge/chosen-runs.ts";
+import { harmsIn } from "./harms.ts";
 import {
   isMissed,
   type ObjectiveMeasurement,
   type PolicyOutcome,
   reasonsFor,
   type SubjectBound,
-} from "./judge.js";
-import { REASONS, type Reason } from "./reasons.js";
-import { decidingRow, importantStoreFirst, worseRowFirst } from "./recovery-order.js";
-import { failsRequirement, hasRequirement, unmetRequirements } from "./required-recovery.js";
-import { rowReasons } from "./run-reasons.js";
-import { type SearchedRuns, wasSearched } from "./searched-rows.js";
+} from "./judge.ts";
+import { REASONS, type Reason } from "./reasons.ts";
+import { decidingRow, importantStoreFirst, worseRowFirst } from "./recovery-order.ts";
+import { failsRequirement, hasRequirement, unmetRequirements } from "./required-recovery.ts";
+import { rowReasons } from "./run-reasons.ts";
+import { type SearchedRuns, wasSearched } from "./searched-rows.ts";
 
 export interface FailureToJudge extends RunsUnderFailure {
   readonly failure: string;

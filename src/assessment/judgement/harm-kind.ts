@@ -1,9 +1,9 @@
 /** Says which diagnosis explains a reason: that of failed requests, of lost data, or of a bad state. */
 
-import { DATA_METRICS } from "../../experiments/runner/objectives.js";
-import type { JudgedHarm } from "./harms.js";
-import type { Reason } from "./reasons.js";
-import { REQUEST_METRICS } from "./requirements.js";
+import { DATA_METRICS } from "../../experiments/runner/objectives.ts";
+import type { JudgedHarm } from "./harms.ts";
+import type { Reason } from "./reasons.ts";
+import { REQUEST_METRICS } from "./requirements.ts";
 
 type DiagnosedHarm = "requests" | "data" | "state";
 

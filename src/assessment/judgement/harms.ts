@@ -10,25 +10,25 @@
  * the replacement could still have come.
  */
 
-import { assert, present } from "../../base/assert.js";
-import { failureNameOf } from "../../base/failures/occurrence-names.js";
-import type { CauseName, ConditionRow } from "../../base/metrics/conditions.js";
-import { isDown } from "../../base/metrics/down.js";
-import { recoveryIn } from "../../base/metrics/outage-ends.js";
-import { fittingFraction, type RemainingCapacity } from "../../base/metrics/remaining-capacity.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { SECOND } from "../../base/units/time.js";
-import { OUTAGE_KINDS } from "../../cluster/model/requirements.js";
-import { injectedIn } from "../../experiments/statistics/failure-runs.js";
-import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
-import { capacityLeft, quorumOutcomes } from "../../outages/aftermath.js";
-import { loadedClustersIn, lostClustersIn, staysLeaderless } from "../../outages/lost-clusters.js";
-import { type OutageRun, recoveryTimeOf, settledAtUs } from "../../outages/recovery-time.js";
-import type { LastingOutage } from "../../outages/survivals.js";
-import type { RequiredRecovery, TrialFacts } from "../../outages/trial-facts.js";
-import type { MeasuredFailure, MeasuredRow, RecoveryTime, StoreOutcome } from "../../outages/types.js";
-import { failuresOf } from "../simplifications/run-queries.js";
-import { followsLateRandomFailure } from "./untested-failures.js";
+import { assert, present } from "../../base/assert.ts";
+import { failureNameOf } from "../../base/failures/occurrence-names.ts";
+import type { CauseName, ConditionRow } from "../../base/metrics/conditions.ts";
+import { isDown } from "../../base/metrics/down.ts";
+import { recoveryIn } from "../../base/metrics/outage-ends.ts";
+import { fittingFraction, type RemainingCapacity } from "../../base/metrics/remaining-capacity.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { OUTAGE_KINDS } from "../../cluster/model/requirements.ts";
+import { injectedIn } from "../../experiments/statistics/failure-runs.ts";
+import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.ts";
+import { capacityLeft, quorumOutcomes } from "../../outages/aftermath.ts";
+import { loadedClustersIn, lostClustersIn, staysLeaderless } from "../../outages/lost-clusters.ts";
+import { type OutageRun, recoveryTimeOf, settledAtUs } from "../../outages/recovery-time.ts";
+import type { LastingOutage } from "../../outages/survivals.ts";
+import type { RequiredRecovery, TrialFacts } from "../../outages/trial-facts.ts";
+import type { MeasuredFailure, MeasuredRow, RecoveryTime, StoreOutcome } from "../../outages/types.ts";
+import { failuresOf } from "../simplifications/run-queries.ts";
+import { followsLateRandomFailure } from "./untested-failures.ts";
 
 /** The kinds of harm, with the fields that each adds. Those of a {@link LastingOutage} add none. */
 interface HarmDetails extends Record<LastingOutage["kind"], unknown> {

@@ -1,7 +1,7 @@
 /** Decides which required isolation rules a run has broken. */
 
-import type { Replication } from "../../base/metrics/replication.js";
-import { qualifiedName } from "../../base/metrics/subject.js";
+import type { Replication } from "../../base/metrics/replication.ts";
+import { qualifiedName } from "../../base/metrics/subject.ts";
 
 /** Returns the subjects of the rules. A violation that only means that a second loss is not tolerated breaks no rule. */
 export function brokenRulesIn(run: Pick<Replication, "metrics" | "isolation">): string[] {

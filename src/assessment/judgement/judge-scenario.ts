@@ -10,10 +10,10 @@
  * FAIL in both cases.
  */
 
-import { assert } from "../../base/assert.js";
-import type { Problem } from "../../base/problem.js";
-import { fails } from "../label.js";
-import { areObjectivesAssumed, type ScenarioResults } from "../scenario-results.js";
+import { assert } from "../../base/assert.ts";
+import type { Problem } from "../../base/problem.ts";
+import { fails } from "../label.ts";
+import { areObjectivesAssumed, type ScenarioResults } from "../scenario-results.ts";
 import {
   combined,
   type Judgement,
@@ -21,10 +21,10 @@ import {
   ofCandidate,
   type PolicyOutcome,
   withReasons,
-} from "./judge.js";
-import { judgeOutcomes, outcomesOf } from "./outcomes.js";
-import type { Reason, ReasonKind } from "./reasons.js";
-import { type Requirements, requirementsOf } from "./requirements.js";
+} from "./judge.ts";
+import { judgeOutcomes, outcomesOf } from "./outcomes.ts";
+import type { Reason, ReasonKind } from "./reasons.ts";
+import { type Requirements, requirementsOf } from "./requirements.ts";
 
 export const RUN_ERROR: Reason = { kind: "runError", of: "cluster" };
 export const UNRELIABLE_CHOICE: Reason = { kind: "doubtfulChoice", of: "cluster" };

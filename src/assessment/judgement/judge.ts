@@ -18,23 +18,23 @@
  * - It has been down for 100 seconds when the run ends. The result is `undecided`, and the status is `fail` too.
  */
 
-import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
-import { boundsAny } from "../../base/objective-subjects.js";
-import type { SimplificationName } from "../../base/simplification-names.js";
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import { DATA_METRICS, isTested, type Verdict } from "../../experiments/runner/objectives.js";
-import type { CalleeOutage, RecoveryCourse } from "../../outages/types.js";
-import type { Objective } from "../../scenario/objectives.js";
-import { isCovered } from "./coverage.js";
-import { harmKindOf } from "./harm-kind.js";
-import type { JudgedHarm } from "./harms.js";
+import type { ClassifiedFailure } from "../../base/failures/failure-selectors.ts";
+import { boundsAny } from "../../base/objective-subjects.ts";
+import type { SimplificationName } from "../../base/simplification-names.ts";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import { DATA_METRICS, isTested, type Verdict } from "../../experiments/runner/objectives.ts";
+import type { CalleeOutage, RecoveryCourse } from "../../outages/types.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import { isCovered } from "./coverage.ts";
+import { harmKindOf } from "./harm-kind.ts";
+import type { JudgedHarm } from "./harms.ts";
 import {
   calleeOutagesField,
   type EndedServiceOutage,
   longCalleeOutages,
   longOutageReasons,
-} from "./long-outages.js";
-import { type PartHarm, partReasons } from "./lost-parts.js";
+} from "./long-outages.ts";
+import { type PartHarm, partReasons } from "./lost-parts.ts";
 import {
   type FullReasonKind,
   fullKindOf,
@@ -43,9 +43,9 @@ import {
   RESULTS,
   type Reason,
   ranked,
-} from "./reasons.js";
-import { mustRecover, unmetRequirements } from "./required-recovery.js";
-import { REQUEST_METRICS, type Requirements, requiresAnything } from "./requirements.js";
+} from "./reasons.ts";
+import { mustRecover, unmetRequirements } from "./required-recovery.ts";
+import { REQUEST_METRICS, type Requirements, requiresAnything } from "./requirements.ts";
 
 export { isTested };
 

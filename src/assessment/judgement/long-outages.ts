@@ -10,19 +10,19 @@
  * minutes, which is a WARN. If `pay` has no users, and one request of `web` in 200 calls it, the label is PASS with a note.
  */
 
-import { appliesTo, type ClassifiedFailure } from "../../base/failures/failure-selectors.js";
-import { failureNameOf } from "../../base/failures/occurrence-names.js";
-import type { CauseRow } from "../../base/metrics/causes.js";
-import { recoveryIn } from "../../base/metrics/outage-ends.js";
-import { isOfStep } from "../../base/metrics/replication.js";
-import { boundsAny } from "../../base/objective-subjects.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { type OutageRun, rowsOf, wasDownBefore } from "../../outages/recovery-time.js";
-import type { CalleeOutage } from "../../outages/types.js";
-import type { Objective } from "../../scenario/objectives.js";
-import type { PolicyOutcome } from "./judge.js";
-import type { Reason } from "./reasons.js";
-import { REQUEST_METRICS } from "./requirements.js";
+import { appliesTo, type ClassifiedFailure } from "../../base/failures/failure-selectors.ts";
+import { failureNameOf } from "../../base/failures/occurrence-names.ts";
+import type { CauseRow } from "../../base/metrics/causes.ts";
+import { recoveryIn } from "../../base/metrics/outage-ends.ts";
+import { isOfStep } from "../../base/metrics/replication.ts";
+import { boundsAny } from "../../base/objective-subjects.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { type OutageRun, rowsOf, wasDownBefore } from "../../outages/recovery-time.ts";
+import type { CalleeOutage } from "../../outages/types.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import type { PolicyOutcome } from "./judge.ts";
+import type { Reason } from "./reasons.ts";
+import { REQUEST_METRICS } from "./requirements.ts";
 
 /** The longest outage that one failure caused for a Service with users, of those that ended. It is plain data. */
 export interface EndedServiceOutage {

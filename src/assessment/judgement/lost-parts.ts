@@ -9,17 +9,17 @@
  * nodes makes the zone unhealthy, so that Kubernetes evicts nothing and `web` is down until the repair. That is a WARN.
  */
 
-import { appliesTo, type ClassifiedFailure } from "../../base/failures/failure-selectors.js";
-import type { MetricValue, PartOfFailure } from "../../base/metrics/replication.js";
-import { boundedBy } from "../../base/objective-subjects.js";
-import { DATA_METRICS } from "../../experiments/runner/objectives.js";
-import { injectedIn } from "../../experiments/statistics/failure-runs.js";
-import type { OutageRun } from "../../outages/recovery-time.js";
-import type { FailureFacts } from "../../outages/trial-facts.js";
-import type { EnclosingPlace } from "../../scenario/failure-classes.js";
-import type { Objective } from "../../scenario/objectives.js";
-import type { PolicyOutcome } from "./judge.js";
-import type { Reason } from "./reasons.js";
+import { appliesTo, type ClassifiedFailure } from "../../base/failures/failure-selectors.ts";
+import type { MetricValue, PartOfFailure } from "../../base/metrics/replication.ts";
+import { boundedBy } from "../../base/objective-subjects.ts";
+import { DATA_METRICS } from "../../experiments/runner/objectives.ts";
+import { injectedIn } from "../../experiments/statistics/failure-runs.ts";
+import type { OutageRun } from "../../outages/recovery-time.ts";
+import type { FailureFacts } from "../../outages/trial-facts.ts";
+import type { EnclosingPlace } from "../../scenario/failure-classes.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import type { PolicyOutcome } from "./judge.ts";
+import type { Reason } from "./reasons.ts";
 
 /** The worst RTO or loss of data of one subject under the loss of a part of a place. It is plain data. */
 export interface PartHarm extends Omit<PartOfFailure, "sharedWith"> {

@@ -10,15 +10,15 @@
  * other two runs did test the failure.
  */
 
-import { assert } from "../../base/assert.js";
-import { NORMAL_OPERATION } from "../../base/failures/occurrence-names.js";
-import { withoutStepRows } from "../../base/metrics/replication.js";
-import { failureOfRun, injectedIn } from "../../experiments/statistics/failure-runs.js";
-import { dataLosses } from "../../outages/data-losses.js";
-import { type MeasuredFailure, worstCourse } from "../../outages/types.js";
-import { challengedReasons } from "../challenge/risk-reasons.js";
-import { failureFactsByName, failuresIn } from "./coverage.js";
-import { harmsIn } from "./harms.js";
+import { assert } from "../../base/assert.ts";
+import { NORMAL_OPERATION } from "../../base/failures/occurrence-names.ts";
+import { withoutStepRows } from "../../base/metrics/replication.ts";
+import { failureOfRun, injectedIn } from "../../experiments/statistics/failure-runs.ts";
+import { dataLosses } from "../../outages/data-losses.ts";
+import { type MeasuredFailure, worstCourse } from "../../outages/types.ts";
+import { challengedReasons } from "../challenge/risk-reasons.ts";
+import { failureFactsByName, failuresIn } from "./coverage.ts";
+import { harmsIn } from "./harms.ts";
 import {
   combined,
   isTested,
@@ -26,20 +26,20 @@ import {
   judge,
   type ObjectiveMeasurement,
   type PolicyOutcome,
-} from "./judge.js";
+} from "./judge.ts";
 import {
   calleeOutagesField,
   calleeOutagesIn,
   type EndedServiceOutage,
   endedOutagesIn,
   longestOfEach,
-} from "./long-outages.js";
-import { type PartHarm, partHarmsIn, worstPartHarms } from "./lost-parts.js";
-import { type Reason, type ReasonKind, ranked } from "./reasons.js";
-import { type RecoverySources, recoveryTable } from "./recovery-table.js";
-import { untriedRequirements } from "./required-recovery.js";
-import type { Requirements } from "./requirements.js";
-import { lossesWithoutFailure, reasonsInRuns, rowReasons } from "./run-reasons.js";
+} from "./long-outages.ts";
+import { type PartHarm, partHarmsIn, worstPartHarms } from "./lost-parts.ts";
+import { type Reason, type ReasonKind, ranked } from "./reasons.ts";
+import { type RecoverySources, recoveryTable } from "./recovery-table.ts";
+import { untriedRequirements } from "./required-recovery.ts";
+import type { Requirements } from "./requirements.ts";
+import { lossesWithoutFailure, reasonsInRuns, rowReasons } from "./run-reasons.ts";
 
 /** `verdicts` are all verdicts of one policy. They replace those that the outcomes have. */
 export function judgeOutcomes(

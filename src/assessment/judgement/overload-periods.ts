@@ -5,11 +5,11 @@
  * For example, 1,800 of the 255,000 requests of 14m are 0.7 %. That is noticeable, but less than the 1 % of an outage.
  */
 
-import { type CauseRow, failedIn, rowsWithin } from "../../base/metrics/causes.js";
-import { SECOND } from "../../base/units/time.js";
-import type { OutageRun } from "../../outages/recovery-time.js";
-import type { TrialFacts } from "../../outages/trial-facts.js";
-import { failuresOf } from "../simplifications/run-queries.js";
+import { type CauseRow, failedIn, rowsWithin } from "../../base/metrics/causes.ts";
+import { SECOND } from "../../base/units/time.ts";
+import type { OutageRun } from "../../outages/recovery-time.ts";
+import type { TrialFacts } from "../../outages/trial-facts.ts";
+import { failuresOf } from "../simplifications/run-queries.ts";
 
 export interface OverloadPeriod extends CauseRow {
   readonly failingFraction: number;

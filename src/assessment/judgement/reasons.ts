@@ -13,14 +13,14 @@
  * an entry in ../released-reasons.ts.
  */
 
-import type { FailureSelector } from "../../base/failures/failure-selectors.js";
-import type { ConditionName } from "../../base/metrics/conditions.js";
-import type { UntriedWayBack } from "../../outages/way-back.js";
-import type { Objective } from "../../scenario/objectives.js";
-import type { RiskPlacement, Unrestored, WitnessFile } from "../challenge/risks.js";
-import type { ReportedDoubt } from "../doubts/findings.js";
-import type { Reliance } from "../simplifications/table.js";
-import type { JudgedHarm } from "./harms.js";
+import type { FailureSelector } from "../../base/failures/failure-selectors.ts";
+import type { ConditionName } from "../../base/metrics/conditions.ts";
+import type { UntriedWayBack } from "../../outages/way-back.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import type { RiskPlacement, Unrestored, WitnessFile } from "../challenge/risks.ts";
+import type { ReportedDoubt } from "../doubts/findings.ts";
+import type { Reliance } from "../simplifications/table.ts";
+import type { JudgedHarm } from "./harms.ts";
 
 /**
  * From the worst to the best:

@@ -1,9 +1,9 @@
 /** Puts the failures, rows and stores of a recovery table in order, so that the one that the user must see comes first. */
 
-import { hasLostData } from "../../outages/data-losses.js";
-import { moreLossFirst, slowerRowFirst } from "../../outages/failure-effects.js";
-import { OUTAGE_ENDS } from "../../outages/recovery-time.js";
-import type { FailureOutcome, RecoveryResult, RecoveryRow, StoreOutcome } from "../../outages/types.js";
+import { hasLostData } from "../../outages/data-losses.ts";
+import { moreLossFirst, slowerRowFirst } from "../../outages/failure-effects.ts";
+import { OUTAGE_ENDS } from "../../outages/recovery-time.ts";
+import type { FailureOutcome, RecoveryResult, RecoveryRow, StoreOutcome } from "../../outages/types.ts";
 
 const RESULT_RANKS: Readonly<Record<RecoveryResult, number>> = { missed: 2, warn: 1, met: 0, none: 0 };
 

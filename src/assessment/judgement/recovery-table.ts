@@ -5,29 +5,29 @@
  * measures each failure, and failure-results.ts judges it.
  */
 
-import { present } from "../../base/assert.js";
-import { failureTurnsOf, injectedIn, runsByFailure } from "../../experiments/statistics/failure-runs.js";
-import type { OutageRun } from "../../outages/recovery-time.js";
-import type { TrialFacts } from "../../outages/trial-facts.js";
+import { present } from "../../base/assert.ts";
+import { failureTurnsOf, injectedIn, runsByFailure } from "../../experiments/statistics/failure-runs.ts";
+import type { OutageRun } from "../../outages/recovery-time.ts";
+import type { TrialFacts } from "../../outages/trial-facts.ts";
 import {
   type FailureOutcome,
   REQUIREMENTS,
   type RecoveryTable,
   type YearlyAvailability,
-} from "../../outages/types.js";
-import { yearlyAvailability } from "../../outages/yearly.js";
-import type { Objective } from "../../scenario/objectives.js";
-import { openMisses } from "../challenge/risk-reasons.js";
-import type { PlacementFindings } from "../challenge/risks.js";
-import { failureFactsByName, failuresIn, isCovered } from "./coverage.js";
-import { judgeFailure } from "./failure-results.js";
-import { isTested, type ObjectiveMeasurement } from "./judge.js";
-import { calleeOutagesField, calleeOutagesIn, longCalleeOutages } from "./long-outages.js";
-import { worseOutcomeFirst } from "./recovery-order.js";
-import { requirementsOf } from "./requirements.js";
-import { quorumReasons } from "./run-reasons.js";
-import { searchOf } from "./searched-rows.js";
-import { lateFailures } from "./untested-failures.js";
+} from "../../outages/types.ts";
+import { yearlyAvailability } from "../../outages/yearly.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import { openMisses } from "../challenge/risk-reasons.ts";
+import type { PlacementFindings } from "../challenge/risks.ts";
+import { failureFactsByName, failuresIn, isCovered } from "./coverage.ts";
+import { judgeFailure } from "./failure-results.ts";
+import { isTested, type ObjectiveMeasurement } from "./judge.ts";
+import { calleeOutagesField, calleeOutagesIn, longCalleeOutages } from "./long-outages.ts";
+import { worseOutcomeFirst } from "./recovery-order.ts";
+import { requirementsOf } from "./requirements.ts";
+import { quorumReasons } from "./run-reasons.ts";
+import { searchOf } from "./searched-rows.ts";
+import { lateFailures } from "./untested-failures.ts";
 
 /** The runs and the verdicts can be those of several policies. */
 export interface RecoverySources extends TrialFacts {

@@ -10,15 +10,15 @@
  * With 20 %, 70 %, 50 % and 70 %, it stays only from 180 seconds on, which misses it.
  */
 
-import { type FailureSelector, selects, untestedSelectors } from "../../base/failures/failure-selectors.js";
-import { qualifiedName } from "../../base/metrics/subject.js";
-import { namePattern, podSelection } from "../../base/name-pattern.js";
-import { EXCUSABLE_HARMS } from "../../cluster/model/requirements.js";
-import type { RequiredRecovery } from "../../outages/trial-facts.js";
-import type { CapacityStep, JudgedHarm } from "./harms.js";
-import type { PolicyOutcome } from "./judge.js";
-import type { Reason } from "./reasons.js";
-import type { Requirements } from "./requirements.js";
+import { type FailureSelector, selects, untestedSelectors } from "../../base/failures/failure-selectors.ts";
+import { qualifiedName } from "../../base/metrics/subject.ts";
+import { namePattern, podSelection } from "../../base/name-pattern.ts";
+import { EXCUSABLE_HARMS } from "../../cluster/model/requirements.ts";
+import type { RequiredRecovery } from "../../outages/trial-facts.ts";
+import type { CapacityStep, JudgedHarm } from "./harms.ts";
+import type { PolicyOutcome } from "./judge.ts";
+import type { Reason } from "./reasons.ts";
+import type { Requirements } from "./requirements.ts";
 
 type OutcomeFailure = Pick<PolicyOutcome, "failure" | "occurred">;
 

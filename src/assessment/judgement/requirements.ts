@@ -1,7 +1,7 @@
 /** What an outcome must achieve. Commands differ only in this, and not in how they judge. */
 
-import type { RequiredRecovery, TrialFacts } from "../../outages/trial-facts.js";
-import type { Objective } from "../../scenario/objectives.js";
+import type { RequiredRecovery, TrialFacts } from "../../outages/trial-facts.ts";
+import type { Objective } from "../../scenario/objectives.ts";
 
 export interface Requirements {
   /** All objectives, for whichever failures. An outcome has only the verdicts of those that apply to its failure. */

@@ -10,21 +10,21 @@
  * label is WARN.
  */
 
-import { isQueueing, ownerOf } from "../../base/metrics/bad-states.js";
-import type { ConditionName, ConditionRow } from "../../base/metrics/conditions.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import type { RolloutWait } from "../../base/metrics/wait-reasons.js";
-import { sumOf } from "../../base/units/lists.js";
-import { MINUTE, type Micros } from "../../base/units/time.js";
-import { diagnoseStates } from "../../outages/diagnosis/states.js";
-import type { StateDiagnosis } from "../../outages/diagnosis/types.js";
-import type { OutageRun } from "../../outages/recovery-time.js";
-import type { TrialFacts } from "../../outages/trial-facts.js";
-import { CAPACITY_MIN, isUnlimited } from "../simplifications/busy-limit.js";
-import { dependentsOf } from "../simplifications/run-queries.js";
-import { NOTICEABLE_FRACTION_MIN, overloadPeriodsIn } from "./overload-periods.js";
-import type { Reason } from "./reasons.js";
-import { mayStayPending } from "./required-recovery.js";
+import { isQueueing, ownerOf } from "../../base/metrics/bad-states.ts";
+import type { ConditionName, ConditionRow } from "../../base/metrics/conditions.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import type { RolloutWait } from "../../base/metrics/wait-reasons.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import { MINUTE, type Micros } from "../../base/units/time.ts";
+import { diagnoseStates } from "../../outages/diagnosis/states.ts";
+import type { StateDiagnosis } from "../../outages/diagnosis/types.ts";
+import type { OutageRun } from "../../outages/recovery-time.ts";
+import type { TrialFacts } from "../../outages/trial-facts.ts";
+import { CAPACITY_MIN, isUnlimited } from "../simplifications/busy-limit.ts";
+import { dependentsOf } from "../simplifications/run-queries.ts";
+import { NOTICEABLE_FRACTION_MIN, overloadPeriodsIn } from "./overload-periods.ts";
+import type { Reason } from "./reasons.ts";
+import { mayStayPending } from "./required-recovery.ts";
 
 /** These hold back the replacement of a pod until its node, its centre or its volume is back. */
 const WAITS_FOR_REPAIR: readonly ConditionName[] = ["unscheduled", "volume"];

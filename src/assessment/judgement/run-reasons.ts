@@ -10,26 +10,26 @@
  * the label is WARN.
  */
 
-import { FAILED_MIN, isDown } from "../../base/metrics/down.js";
-import { withoutStepRows } from "../../base/metrics/replication.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { hasLostData } from "../../outages/data-losses.js";
+import { FAILED_MIN, isDown } from "../../base/metrics/down.ts";
+import { withoutStepRows } from "../../base/metrics/replication.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { hasLostData } from "../../outages/data-losses.ts";
 import {
   canStillMiss,
   endsWithoutQuorum,
   type OutageRun,
   wasDownBefore,
-} from "../../outages/recovery-time.js";
-import { untriedLateSteps } from "../../outages/slow-runbooks.js";
-import type { TrialFacts } from "../../outages/trial-facts.js";
-import type { MeasuredFailure, MeasuredRow, QuorumOutcome, StoreOutcome } from "../../outages/types.js";
-import { untriedReturns } from "../../outages/unfenced-returns.js";
-import { untriedWaysBack } from "../../outages/way-back.js";
-import { reliancesIn } from "../simplifications/table.js";
-import { brokenRulesIn } from "./isolation.js";
-import type { Reason } from "./reasons.js";
-import { conditionReasons } from "./run-conditions.js";
-import { absentFailures, lateFailures } from "./untested-failures.js";
+} from "../../outages/recovery-time.ts";
+import { untriedLateSteps } from "../../outages/slow-runbooks.ts";
+import type { TrialFacts } from "../../outages/trial-facts.ts";
+import type { MeasuredFailure, MeasuredRow, QuorumOutcome, StoreOutcome } from "../../outages/types.ts";
+import { untriedReturns } from "../../outages/unfenced-returns.ts";
+import { untriedWaysBack } from "../../outages/way-back.ts";
+import { reliancesIn } from "../simplifications/table.ts";
+import { brokenRulesIn } from "./isolation.ts";
+import type { Reason } from "./reasons.ts";
+import { conditionReasons } from "./run-conditions.ts";
+import { absentFailures, lateFailures } from "./untested-failures.ts";
 
 /** `measured` is undefined if nothing failed. */
 export function reasonsInRuns(

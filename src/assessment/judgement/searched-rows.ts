@@ -6,11 +6,11 @@
  * RTO objective and `api` meets another, only the row of `api` is searched. If the challenge has ended at a FAIL, no row is.
  */
 
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import type { TrialFacts } from "../../outages/trial-facts.js";
-import { REQUIREMENTS } from "../../outages/types.js";
-import type { PlacementFindings, RiskSearch, SubjectMiss } from "../challenge/risks.js";
-import { isMissed, type ObjectiveMeasurement, type SubjectBound } from "./judge.js";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import type { TrialFacts } from "../../outages/trial-facts.ts";
+import { REQUIREMENTS } from "../../outages/types.ts";
+import type { PlacementFindings, RiskSearch, SubjectMiss } from "../challenge/risks.ts";
+import { isMissed, type ObjectiveMeasurement, type SubjectBound } from "./judge.ts";
 
 /** The search of one policy, as far as it concerns the runs of one failure. */
 export interface SearchedRuns extends RiskSearch {

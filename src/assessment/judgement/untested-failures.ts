@@ -8,15 +8,15 @@
  * is tested. One at 950 seconds is not, because its nodes may not even have been marked NotReady.
  */
 
-import { hasTrait } from "../../base/failures/failure-kinds.js";
-import { failureNameOf } from "../../base/failures/occurrence-names.js";
-import type { FailureRow, InjectedFailure } from "../../base/metrics/replication.js";
-import type { Micros } from "../../base/units/time.js";
-import { injectedIn } from "../../experiments/statistics/failure-runs.js";
-import type { OutageRun } from "../../outages/recovery-time.js";
-import type { FailureFacts, TrialFacts } from "../../outages/trial-facts.js";
-import { failuresOf } from "../simplifications/run-queries.js";
-import type { Reason } from "./reasons.js";
+import { hasTrait } from "../../base/failures/failure-kinds.ts";
+import { failureNameOf } from "../../base/failures/occurrence-names.ts";
+import type { FailureRow, InjectedFailure } from "../../base/metrics/replication.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { injectedIn } from "../../experiments/statistics/failure-runs.ts";
+import type { OutageRun } from "../../outages/recovery-time.ts";
+import type { FailureFacts, TrialFacts } from "../../outages/trial-facts.ts";
+import { failuresOf } from "../simplifications/run-queries.ts";
+import type { Reason } from "./reasons.ts";
 
 /** Returns the failures that were due in these runs, but occurred in none of them or found no target. */
 export function absentFailures(runs: readonly OutageRun[], facts: TrialFacts): Reason[] {

@@ -6,10 +6,10 @@
  * would meet an RPO objective. That verdict is given no runs instead, so the objective counts as not tested.
  */
 
-import type { Micros } from "../../base/units/time.js";
-import { DATA_METRICS } from "../../experiments/runner/objectives.js";
-import { firstFailureUs, wasDownBefore } from "../../outages/recovery-time.js";
-import type { ScenarioResults } from "../scenario-results.js";
+import type { Micros } from "../../base/units/time.ts";
+import { DATA_METRICS } from "../../experiments/runner/objectives.ts";
+import { firstFailureUs, wasDownBefore } from "../../outages/recovery-time.ts";
+import type { ScenarioResults } from "../scenario-results.ts";
 
 type ResultsRun = ScenarioResults["runs"][number];
 

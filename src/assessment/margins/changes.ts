@@ -1,19 +1,19 @@
 /** The changes of a compiled scenario that make one input worse (inputs/). Each equals an edit of the scenario file. */
 
-import type { Micros } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { Variate } from "../../base/units/variate.ts";
 import type {
   ApplicationModel,
   BackupModel,
   DelayedReplicaModel,
-} from "../../cluster/applications/rules/model.js";
-import { hasOnlyShortShifts } from "../../cluster/entry-points/dns-shifts.js";
-import type { EntryPointModel, HealthCheck } from "../../cluster/entry-points/rules/model.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import type { ActorModel, ActorStep } from "../../cluster/model/manual-actions.js";
-import type { Model } from "../../cluster/model/model.js";
-import { mean, scaled } from "../../engine/variates.js";
-import type { Liveness, Routing } from "../../topology/routing.js";
+} from "../../cluster/applications/rules/model.ts";
+import { hasOnlyShortShifts } from "../../cluster/entry-points/dns-shifts.ts";
+import type { EntryPointModel, HealthCheck } from "../../cluster/entry-points/rules/model.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import type { ActorModel, ActorStep } from "../../cluster/model/manual-actions.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { mean, scaled } from "../../engine/variates.ts";
+import type { Liveness, Routing } from "../../topology/routing.ts";
 
 /**
  * Multiplies every time of every runbook, except the delivery of nodes, which is an input of its own. `responders` are the

@@ -6,21 +6,21 @@
  * one run. An objective on the mean must hold under each failure, so it has three groups of three.
  */
 
-import type { CompactRun } from "../../base/metrics/replication.js";
+import type { CompactRun } from "../../base/metrics/replication.ts";
 import {
   coveredRuns,
   NO_CONTEXT,
   type ObjectiveContext,
-} from "../../experiments/runner/objective-context.js";
-import { evaluateObjectives, type Verdict } from "../../experiments/runner/objectives.js";
-import { type FailureRuns, runsByFailure } from "../../experiments/statistics/failure-runs.js";
-import { summarise } from "../../experiments/statistics/summary.js";
-import type { Objective } from "../../scenario/objectives.js";
-import { judge } from "../judgement/judge.js";
-import { fails } from "../label.js";
-import type { MarginReading } from "./limit.js";
-import type { MarginOutage } from "./outage.js";
-import type { MarginSample, MetricDistortion } from "./samples.js";
+} from "../../experiments/runner/objective-context.ts";
+import { evaluateObjectives, type Verdict } from "../../experiments/runner/objectives.ts";
+import { type FailureRuns, runsByFailure } from "../../experiments/statistics/failure-runs.ts";
+import { summarise } from "../../experiments/statistics/summary.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import { judge } from "../judgement/judge.ts";
+import { fails } from "../label.ts";
+import type { MarginReading } from "./limit.ts";
+import type { MarginOutage } from "./outage.ts";
+import type { MarginSample, MetricDistortion } from "./samples.ts";
 
 /** A group in the unchanged scenario, with which its runs with a worse input are compared. */
 export interface MarginBaseline {

@@ -11,17 +11,17 @@
  * meet it at 90 too, which is then the margin.
  */
 
-import { assert, present } from "../../base/assert.js";
-import { METRICS } from "../../base/metrics/metric-table.js";
-import { sumOf } from "../../base/units/lists.js";
-import type { Objective } from "../../scenario/objectives.js";
-import { type MarginGroup, readingOf } from "./groups.js";
-import { inputValueOf, type MarginInputRow } from "./inputs/row.js";
-import { AIM_FRACTION, findLimit, type MarginPoint, type MarginRange, type MarginReading } from "./limit.js";
-import type { MarginSample } from "./samples.js";
-import { changesStates, type ObjectiveStates, readingIn, replicationsOf } from "./states.js";
-import type { Margin } from "./types.js";
-import type { WorseInput } from "./worse-scenario.js";
+import { assert, present } from "../../base/assert.ts";
+import { METRICS } from "../../base/metrics/metric-table.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import { type MarginGroup, readingOf } from "./groups.ts";
+import { inputValueOf, type MarginInputRow } from "./inputs/row.ts";
+import { AIM_FRACTION, findLimit, type MarginPoint, type MarginRange, type MarginReading } from "./limit.ts";
+import type { MarginSample } from "./samples.ts";
+import { changesStates, type ObjectiveStates, readingIn, replicationsOf } from "./states.ts";
+import type { Margin } from "./types.ts";
+import type { WorseInput } from "./worse-scenario.ts";
 
 /** The search ends at this multiple of the increase that would use the whole bound by itself. */
 const REACH_FACTOR = 2;

@@ -9,7 +9,7 @@
  * next value that is worth trying is higher by 4.5 % of the margin of 350, which is 415. It misses, so two simulations suffice.
  */
 
-import type { InputValue } from "./types.js";
+import type { InputValue } from "./types.ts";
 
 /** The two values that enclose a limit differ by at most this fraction of the margin, or by one step. */
 const TOLERANCE = 0.045;

@@ -1,8 +1,8 @@
 /** Builds margins.csv: a row for each input of each met objective. */
 
-import { selectorsText } from "../../base/failures/failure-selectors.js";
-import type { Table, TableCell } from "../../experiments/results/columns.js";
-import type { InputValue, Margins } from "./types.js";
+import { selectorsText } from "../../base/failures/failure-selectors.ts";
+import type { Table, TableCell } from "../../experiments/results/columns.ts";
+import type { InputValue, Margins } from "./types.ts";
 
 export const MARGINS_FILE = "margins.csv";
 

@@ -1,15 +1,15 @@
 /** Describes the harm that one run did to an objective: how long it was, and what it waited for. The inputs' rows read this. */
 
-import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
-import type { CauseRow } from "../../base/metrics/causes.js";
-import { recoveryIn } from "../../base/metrics/outage-ends.js";
-import type { CAPACITY_STAGES } from "../../base/metrics/recovery-breakdown.js";
-import { type CompactRun, outageStartUs } from "../../base/metrics/replication.js";
-import { sumOf } from "../../base/units/lists.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { DATA_METRICS } from "../../experiments/runner/objectives.js";
-import { type OutageStage, stagesOf } from "../../outages/diagnosis/stages.js";
-import { rowsOf } from "../../outages/recovery-time.js";
+import type { CauseKindName } from "../../base/metrics/cause-kinds.ts";
+import type { CauseRow } from "../../base/metrics/causes.ts";
+import { recoveryIn } from "../../base/metrics/outage-ends.ts";
+import type { CAPACITY_STAGES } from "../../base/metrics/recovery-breakdown.ts";
+import { type CompactRun, outageStartUs } from "../../base/metrics/replication.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { DATA_METRICS } from "../../experiments/runner/objectives.ts";
+import { type OutageStage, stagesOf } from "../../outages/diagnosis/stages.ts";
+import { rowsOf } from "../../outages/recovery-time.ts";
 
 export interface MarginOutage {
   readonly run: CompactRun;

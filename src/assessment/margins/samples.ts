@@ -1,13 +1,13 @@
 /** Reduces a run to what the search for margins reads of it. The search makes many runs, and keeps all of them. */
 
-import { recoveryIn } from "../../base/metrics/outage-ends.js";
-import type { CompactRun } from "../../base/metrics/replication.js";
-import type { Model } from "../../cluster/model/model.js";
-import { rowsOf, wasDownBefore } from "../../outages/recovery-time.js";
-import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
-import type { Objective } from "../../scenario/objectives.js";
-import type { Reason } from "../judgement/reasons.js";
-import { overloadsIn } from "../judgement/run-reasons.js";
+import { recoveryIn } from "../../base/metrics/outage-ends.ts";
+import type { CompactRun } from "../../base/metrics/replication.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { rowsOf, wasDownBefore } from "../../outages/recovery-time.ts";
+import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import type { Reason } from "../judgement/reasons.ts";
+import { overloadsIn } from "../judgement/run-reasons.ts";
 
 export interface MarginSample extends Pick<CompactRun, "policy" | "replication" | "metrics"> {
   readonly distortions: readonly MetricDistortion[];

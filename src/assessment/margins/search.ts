@@ -14,29 +14,29 @@
  * a pod. The objective still holds with a grace period of 114 seconds, or with pods that start 64 seconds later.
  */
 
-import { present } from "../../base/assert.js";
-import type { CompactRun } from "../../base/metrics/replication.js";
-import { sumOf } from "../../base/units/lists.js";
-import type { ScenarioModel } from "../../cluster/model/model.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import { concurrently } from "../../experiments/runner/concurrency.js";
-import { objectiveContext } from "../../experiments/runner/objective-context.js";
-import { evaluateObjectives } from "../../experiments/runner/objectives.js";
-import type { PoolOptions } from "../../experiments/runner/pool.js";
-import { summarise } from "../../experiments/statistics/summary.js";
-import type { Objective } from "../../scenario/objectives.js";
-import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
-import { isTested } from "../judgement/judge.js";
-import { judgeVerdicts } from "../judgement/judge-scenario.js";
-import { fails } from "../label.js";
-import { groupsOf, type MarginGroup } from "./groups.js";
-import { expectedRuns, marginOf, type SimulateWorseInput } from "./input-margin.js";
-import { inputValueOf, type MarginInputRow } from "./inputs/row.js";
-import { inputsOf } from "./inputs/table.js";
-import { outageIn } from "./outage.js";
-import { samplesOf } from "./samples.js";
-import { type MarginStates, type ObjectiveStates, statesFor } from "./states.js";
-import type { Margin, ObjectiveMargins } from "./types.js";
+import { present } from "../../base/assert.ts";
+import type { CompactRun } from "../../base/metrics/replication.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import type { ScenarioModel } from "../../cluster/model/model.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import { concurrently } from "../../experiments/runner/concurrency.ts";
+import { objectiveContext } from "../../experiments/runner/objective-context.ts";
+import { evaluateObjectives } from "../../experiments/runner/objectives.ts";
+import type { PoolOptions } from "../../experiments/runner/pool.ts";
+import { summarise } from "../../experiments/statistics/summary.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import type { ScenarioSpec } from "../../scenario/schema/scenario.ts";
+import { isTested } from "../judgement/judge.ts";
+import { judgeVerdicts } from "../judgement/judge-scenario.ts";
+import { fails } from "../label.ts";
+import { groupsOf, type MarginGroup } from "./groups.ts";
+import { expectedRuns, marginOf, type SimulateWorseInput } from "./input-margin.ts";
+import { inputValueOf, type MarginInputRow } from "./inputs/row.ts";
+import { inputsOf } from "./inputs/table.ts";
+import { outageIn } from "./outage.ts";
+import { samplesOf } from "./samples.ts";
+import { type MarginStates, type ObjectiveStates, statesFor } from "./states.ts";
+import type { Margin, ObjectiveMargins } from "./types.ts";
 
 /** The user's scenario, with its own runs and those on chosen placements. */
 export interface UnchangedScenario {

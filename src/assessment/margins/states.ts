@@ -8,17 +8,17 @@
  * starts, but only 1.6 times that of the peak. The margin is the latter.
  */
 
-import type { StateName } from "../../base/metrics/cluster-state.js";
-import type { Model } from "../../cluster/model/model.js";
-import { roundOf } from "../../cluster/under-policy.js";
-import type { Objective } from "../../scenario/objectives.js";
-import { ROUNDS_MAX } from "../challenge/baselines.js";
-import { boundsHarm } from "../states/harm-objectives.js";
-import { type MarginGroup, readingOf } from "./groups.js";
-import type { MarginReading } from "./limit.js";
-import type { MarginSample } from "./samples.js";
-import type { InputValue } from "./types.js";
-import type { WorseInput } from "./worse-scenario.js";
+import type { StateName } from "../../base/metrics/cluster-state.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { roundOf } from "../../cluster/under-policy.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import { ROUNDS_MAX } from "../challenge/baselines.ts";
+import { boundsHarm } from "../states/harm-objectives.ts";
+import { type MarginGroup, readingOf } from "./groups.ts";
+import type { MarginReading } from "./limit.ts";
+import type { MarginSample } from "./samples.ts";
+import type { InputValue } from "./types.ts";
+import type { WorseInput } from "./worse-scenario.ts";
 
 export interface MarginStates {
   /** Whether the unchanged scenario has other states. If it has none, only a higher load can lead to some. */

@@ -1,7 +1,7 @@
 /** The result of `--margins`, as plain data. Its keys and values are released: `--json` and margins.csv have them. */
 
-import type { StateName } from "../../base/metrics/cluster-state.js";
-import type { Objective } from "../../scenario/objectives.js";
+import type { StateName } from "../../base/metrics/cluster-state.ts";
+import type { Objective } from "../../scenario/objectives.ts";
 
 export type InputKind =
   | "people"

@@ -6,17 +6,17 @@
  * minutes becomes 68.
  */
 
-import { present } from "../../base/assert.js";
-import { sumOf } from "../../base/units/lists.js";
-import type { Micros } from "../../base/units/time.js";
-import type { Model, ScenarioModel } from "../../cluster/model/model.js";
-import { BadInput, stopOnErrors } from "../../experiments/input/bad-input.js";
-import { compileOpened, type OpenedScenario } from "../../experiments/input/open-scenario.js";
-import type { ExperimentInputOptions } from "../../experiments/input/options.js";
-import { Problems } from "../../kube/read/problems.js";
-import { longestUs, settlingUs, withoutRunbooks } from "../../outages/settling.js";
-import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
-import type { MarginInputRow } from "./inputs/row.js";
+import { present } from "../../base/assert.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { Model, ScenarioModel } from "../../cluster/model/model.ts";
+import { BadInput, stopOnErrors } from "../../experiments/input/bad-input.ts";
+import { compileOpened, type OpenedScenario } from "../../experiments/input/open-scenario.ts";
+import type { ExperimentInputOptions } from "../../experiments/input/options.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { longestUs, settlingUs, withoutRunbooks } from "../../outages/settling.ts";
+import type { ScenarioSpec } from "../../scenario/schema/scenario.ts";
+import type { MarginInputRow } from "./inputs/row.ts";
 
 export interface WorseInput {
   readonly input: MarginInputRow;

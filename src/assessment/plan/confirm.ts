@@ -9,14 +9,14 @@
  * a loss, which places the pods as seed 0 did; and seed 2, which does not, without a loss, under a and under b.
  */
 
-import { assert } from "../../base/assert.js";
-import { sumOf } from "../../base/units/lists.js";
-import type { Counts } from "../../placement/pools/counts.js";
-import type { RequirementsInput } from "../../scenario/schema/requirements.js";
-import { mustRecover } from "../judgement/required-recovery.js";
-import type { HarmExcuses } from "./excuses.js";
-import type { ExcusableHarm } from "./loss.js";
-import type { LossCase, LossTrials, TriedLoss, TriedNodes } from "./trials.js";
+import { assert } from "../../base/assert.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import type { Counts } from "../../placement/pools/counts.ts";
+import type { RequirementsInput } from "../../scenario/schema/requirements.ts";
+import { mustRecover } from "../judgement/required-recovery.ts";
+import type { HarmExcuses } from "./excuses.ts";
+import type { ExcusableHarm } from "./loss.ts";
+import type { LossCase, LossTrials, TriedLoss, TriedNodes } from "./trials.ts";
 
 export interface ConfirmationRules {
   readonly excuses: HarmExcuses;

@@ -7,17 +7,17 @@
  * bound and meets the second, without being simulated twice.
  */
 
-import { type ClassifiedFailure, selects } from "../../base/failures/failure-selectors.js";
-import { evaluateObjectives, isUntested, type Verdict } from "../../experiments/runner/objectives.js";
-import type { SummaryRow } from "../../experiments/statistics/summary.js";
-import type { RequiredRecovery } from "../../outages/trial-facts.js";
-import type { Objective } from "../../scenario/objectives.js";
-import type { JudgedHarm } from "../judgement/harms.js";
-import { judge, type PolicyOutcome } from "../judgement/judge.js";
-import type { Reason } from "../judgement/reasons.js";
-import { fails } from "../label.js";
-import { unmetHarms } from "./loss.js";
-import { distinctWarnings, reasonsOfTrials } from "./reasons.js";
+import { type ClassifiedFailure, selects } from "../../base/failures/failure-selectors.ts";
+import { evaluateObjectives, isUntested, type Verdict } from "../../experiments/runner/objectives.ts";
+import type { SummaryRow } from "../../experiments/statistics/summary.ts";
+import type { RequiredRecovery } from "../../outages/trial-facts.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import type { JudgedHarm } from "../judgement/harms.ts";
+import { judge, type PolicyOutcome } from "../judgement/judge.ts";
+import type { Reason } from "../judgement/reasons.ts";
+import { fails } from "../label.ts";
+import { unmetHarms } from "./loss.ts";
+import { distinctWarnings, reasonsOfTrials } from "./reasons.ts";
 
 /** It is plain data, because the journal stores it. */
 export interface MeasuredDesign {

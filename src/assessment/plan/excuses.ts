@@ -20,9 +20,9 @@
  * only moved, so rule 3 excuses it.
  */
 
-import type { Counts } from "../../placement/pools/counts.js";
-import type { ExcusableHarm } from "./loss.js";
-import type { LossCase, LossTrials, TrialLoss, TriedNodes } from "./trials.js";
+import type { Counts } from "../../placement/pools/counts.ts";
+import type { ExcusableHarm } from "./loss.ts";
+import type { LossCase, LossTrials, TrialLoss, TriedNodes } from "./trials.ts";
 
 /** Today's node counts, and the limits of each pool. */
 export interface PoolsToday {

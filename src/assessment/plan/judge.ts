@@ -10,13 +10,13 @@
  * replicas of `web` into one centre, the reason `refuted` comes first, and the plan is a FAIL.
  */
 
-import { untriedReason } from "../challenge/reported-risks.js";
-import { placementOf } from "../challenge/risks.js";
-import { withTriedDoubts } from "../doubts/findings.js";
-import type { Judgement } from "../judgement/judge.js";
-import { REASONS, type Reason, ranked } from "../judgement/reasons.js";
-import type { PlanChallenge } from "./refutation.js";
-import { isRefuted } from "./refutation.js";
+import { untriedReason } from "../challenge/reported-risks.ts";
+import { placementOf } from "../challenge/risks.ts";
+import { withTriedDoubts } from "../doubts/findings.ts";
+import type { Judgement } from "../judgement/judge.ts";
+import { REASONS, type Reason, ranked } from "../judgement/reasons.ts";
+import type { PlanChallenge } from "./refutation.ts";
+import { isRefuted } from "./refutation.ts";
 
 export interface PlanEvidence {
   /** `interrupted` has not shown that no nodes are enough. */

@@ -9,20 +9,20 @@
  * The Pending pods set `lacksPods`. The outage of `db` is an excusable harm.
  */
 
-import { assert } from "../../base/assert.js";
-import { METRICS } from "../../base/metrics/metric-table.js";
-import type { Verdict } from "../../experiments/runner/objectives.js";
-import type { LastingOutage } from "../../outages/survivals.js";
-import { type RequiredRecovery, trialFactsOf } from "../../outages/trial-facts.js";
-import { type Objective, objectiveKey } from "../../scenario/objectives.js";
-import type { Assessment } from "../assessment.js";
-import { isOutage, type JudgedHarm } from "../judgement/harms.js";
-import { type Judgement, judge, type PolicyOutcome } from "../judgement/judge.js";
-import { unmodelledReasons } from "../judgement/judge-scenario.js";
-import { outcomesOf } from "../judgement/outcomes.js";
-import { failsRequirement } from "../judgement/required-recovery.js";
-import { requirementsOf } from "../judgement/requirements.js";
-import { fails } from "../label.js";
+import { assert } from "../../base/assert.ts";
+import { METRICS } from "../../base/metrics/metric-table.ts";
+import type { Verdict } from "../../experiments/runner/objectives.ts";
+import type { LastingOutage } from "../../outages/survivals.ts";
+import { type RequiredRecovery, trialFactsOf } from "../../outages/trial-facts.ts";
+import { type Objective, objectiveKey } from "../../scenario/objectives.ts";
+import type { Assessment } from "../assessment.ts";
+import { isOutage, type JudgedHarm } from "../judgement/harms.ts";
+import { type Judgement, judge, type PolicyOutcome } from "../judgement/judge.ts";
+import { unmodelledReasons } from "../judgement/judge-scenario.ts";
+import { outcomesOf } from "../judgement/outcomes.ts";
+import { failsRequirement } from "../judgement/required-recovery.ts";
+import { requirementsOf } from "../judgement/requirements.ts";
+import { fails } from "../label.ts";
 
 /** An objective that a plan may miss, because today's nodes miss it, and twice the planned nodes too. */
 export interface SetAside {

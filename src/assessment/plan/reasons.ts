@@ -6,21 +6,21 @@
  * trial of each centre. It is a reason only if no trial has lost a site.
  */
 
-import { present } from "../../base/assert.js";
-import { NO_CONTEXT } from "../../experiments/runner/objective-context.js";
-import { untestedVerdicts } from "../../experiments/runner/objectives.js";
-import type { Survival } from "../../outages/survivals.js";
-import type { RequiredRecovery } from "../../outages/trial-facts.js";
-import type { CalleeOutage } from "../../outages/types.js";
-import { objectiveKey } from "../../scenario/objectives.js";
-import type { RequirementsInput } from "../../scenario/schema/requirements.js";
-import type { PolicyOutcome } from "../judgement/judge.js";
-import { longCalleeOutages } from "../judgement/long-outages.js";
-import { judgeOutcomes } from "../judgement/outcomes.js";
-import { fullKindOf, REASONS, type Reason, ranked } from "../judgement/reasons.js";
-import { untriedRecoveries } from "../judgement/required-recovery.js";
-import { fails } from "../label.js";
-import type { JudgedLoss } from "./loss.js";
+import { present } from "../../base/assert.ts";
+import { NO_CONTEXT } from "../../experiments/runner/objective-context.ts";
+import { untestedVerdicts } from "../../experiments/runner/objectives.ts";
+import type { Survival } from "../../outages/survivals.ts";
+import type { RequiredRecovery } from "../../outages/trial-facts.ts";
+import type { CalleeOutage } from "../../outages/types.ts";
+import { objectiveKey } from "../../scenario/objectives.ts";
+import type { RequirementsInput } from "../../scenario/schema/requirements.ts";
+import type { PolicyOutcome } from "../judgement/judge.ts";
+import { longCalleeOutages } from "../judgement/long-outages.ts";
+import { judgeOutcomes } from "../judgement/outcomes.ts";
+import { fullKindOf, REASONS, type Reason, ranked } from "../judgement/reasons.ts";
+import { untriedRecoveries } from "../judgement/required-recovery.ts";
+import { fails } from "../label.ts";
+import type { JudgedLoss } from "./loss.ts";
 
 /** `passed` are the cases that have confirmed some node counts, and `required` is what the user's file requires. */
 export function reasonsAgainstCounts(

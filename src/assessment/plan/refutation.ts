@@ -11,10 +11,10 @@
  * 3. Otherwise the miss is `missedAsToday`. No number of nodes helps, so the plan stands, with a WARN for the risk.
  */
 
-import { qualifiedName } from "../../base/metrics/subject.js";
-import { objectiveKey } from "../../scenario/objectives.js";
-import { decidingMisses, type PlacementFindings, type Risk, type SubjectMiss } from "../challenge/risks.js";
-import type { SetAside } from "./loss.js";
+import { qualifiedName } from "../../base/metrics/subject.ts";
+import { objectiveKey } from "../../scenario/objectives.ts";
+import { decidingMisses, type PlacementFindings, type Risk, type SubjectMiss } from "../challenge/risks.ts";
+import type { SetAside } from "./loss.ts";
 
 export interface PlanChallenge extends PlacementFindings {
   /** Whether the nodes meet their objectives and requirements on the placements of a new cluster. */

@@ -1,10 +1,10 @@
 /** What a plan tries: a set of node counts with one seed, under one loss. `capacity` simulates it, and this folder judges it. */
 
-import type { PodRow } from "../../base/metrics/replication.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import type { NamedLoss } from "../../outages/survivals.js";
-import type { Counts } from "../../placement/pools/counts.js";
-import type { JudgedLoss } from "./loss.js";
+import type { PodRow } from "../../base/metrics/replication.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import type { NamedLoss } from "../../outages/survivals.ts";
+import type { Counts } from "../../placement/pools/counts.ts";
+import type { JudgedLoss } from "./loss.ts";
 
 export interface TriedNodes {
   readonly counts: Counts;

@@ -1,12 +1,12 @@
 /** The simplifications about the restore of damaged data. A scenario may leave out what decides if a copy exists, or a time. */
 
-import { isPlacedStore } from "../../base/metrics/subject.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { DAY, SECOND } from "../../base/units/time.js";
-import { nameText } from "../../base/words.js";
-import type { OutageRun } from "../../outages/recovery-time.js";
-import type { UnstatedBackup } from "../../outages/simplification-facts.js";
-import { LOST_WRITES, SERVING, type Simplification, type SimplificationUse } from "./row.js";
+import { isPlacedStore } from "../../base/metrics/subject.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { DAY, SECOND } from "../../base/units/time.ts";
+import { nameText } from "../../base/words.ts";
+import type { OutageRun } from "../../outages/recovery-time.ts";
+import type { UnstatedBackup } from "../../outages/simplification-facts.ts";
+import { LOST_WRITES, SERVING, type Simplification, type SimplificationUse } from "./row.ts";
 
 export const keptBackup: Simplification = {
   description: "A backup without a `retention` is kept for as long as a restore needs it.",

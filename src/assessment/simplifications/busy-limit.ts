@@ -7,11 +7,11 @@
  * For example, a workload has recovered with 2 of its 3 pods. They are saturated if the three were 2/3 busy, so the answer
  * holds if they were "less than 66 % busy". If the traffic peaks at twice its usual rate, the limit is 33 %.
  */
-import { type FailureRow, outageStartUs } from "../../base/metrics/replication.js";
-import type { Micros } from "../../base/units/time.js";
-import type { OutageRun } from "../../outages/recovery-time.js";
-import type { SimplificationFacts } from "../../outages/simplification-facts.js";
-import { lostPodsAt, servicesNeeding } from "./run-queries.js";
+import { type FailureRow, outageStartUs } from "../../base/metrics/replication.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { OutageRun } from "../../outages/recovery-time.ts";
+import type { SimplificationFacts } from "../../outages/simplification-facts.ts";
+import { lostPodsAt, servicesNeeding } from "./run-queries.ts";
 
 /**
  * A Service without a load model that recovers with less than this fraction of its capacity gets a WARN. Otherwise the limit

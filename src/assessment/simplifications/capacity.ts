@@ -3,13 +3,13 @@
  * up. The capacity of the pods themselves is in unlimited-pods.ts.
  */
 
-import { failureNameOf } from "../../base/failures/occurrence-names.js";
-import type { FailureRow } from "../../base/metrics/replication.js";
-import { sumOf } from "../../base/units/lists.js";
-import type { Micros } from "../../base/units/time.js";
-import { listText, nameText } from "../../base/words.js";
-import type { OutageRun } from "../../outages/recovery-time.js";
-import type { SimplificationFacts } from "../../outages/simplification-facts.js";
+import { failureNameOf } from "../../base/failures/occurrence-names.ts";
+import type { FailureRow } from "../../base/metrics/replication.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { listText, nameText } from "../../base/words.ts";
+import type { OutageRun } from "../../outages/recovery-time.ts";
+import type { SimplificationFacts } from "../../outages/simplification-facts.ts";
 import {
   LOST_WRITES,
   REQUESTS,
@@ -17,8 +17,8 @@ import {
   SERVING,
   type Simplification,
   type SimplificationUse,
-} from "./row.js";
-import { conditionsOf, failuresOf, lostPodsAt, waitsForPods } from "./run-queries.js";
+} from "./row.ts";
+import { conditionsOf, failuresOf, lostPodsAt, waitsForPods } from "./run-queries.ts";
 
 export const standbyCentre: Simplification = {
   description: "A centre of `network.standby` is not simulated, and serves any load at once.",

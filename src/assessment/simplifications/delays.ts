@@ -1,12 +1,12 @@
 /** The simplifications that leave out a delay of the network, or the time that a request takes. */
-import { namePattern } from "../../base/name-pattern.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
-import { nameText } from "../../base/words.js";
-import type { OutageRun } from "../../outages/recovery-time.js";
-import type { LinkDelay, SimplificationFacts } from "../../outages/simplification-facts.js";
-import { REQUESTS, RESPONSE_TIMES, SERVING, type Simplification, type SimplificationUse } from "./row.js";
-import { failuresOf, hasTerminatedPods, metricOf, slowLinks } from "./run-queries.js";
+import { namePattern } from "../../base/name-pattern.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.ts";
+import { nameText } from "../../base/words.ts";
+import type { OutageRun } from "../../outages/recovery-time.ts";
+import type { LinkDelay, SimplificationFacts } from "../../outages/simplification-facts.ts";
+import { REQUESTS, RESPONSE_TIMES, SERVING, type Simplification, type SimplificationUse } from "./row.ts";
+import { failuresOf, hasTerminatedPods, metricOf, slowLinks } from "./run-queries.ts";
 
 export const clientHop: Simplification = {
   description: "Response times start at the first pod, and leave out the network between it and the user.",

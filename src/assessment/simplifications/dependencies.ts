@@ -8,15 +8,15 @@
  * and one of the three pods of `web`. Only new pods need the registry, and the two survivors serve the requests. The run has
  * therefore relied on `lostAddOn` for the metric `fullCapacity`, but not for its RTO.
  */
-import { hasTrait } from "../../base/failures/failure-kinds.js";
-import { isQuorumOutage } from "../../base/metrics/conditions.js";
-import type { FailureRow } from "../../base/metrics/replication.js";
-import type { SimplificationName } from "../../base/simplification-names.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { HiddenDependency, Needed } from "../../cluster/model/dependencies.js";
-import type { OutageRun } from "../../outages/recovery-time.js";
-import type { SimplificationFacts } from "../../outages/simplification-facts.js";
-import { REQUESTS, RESPONSE_TIMES, type Simplification, type SimplificationUse } from "./row.js";
+import { hasTrait } from "../../base/failures/failure-kinds.ts";
+import { isQuorumOutage } from "../../base/metrics/conditions.ts";
+import type { FailureRow } from "../../base/metrics/replication.ts";
+import type { SimplificationName } from "../../base/simplification-names.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { HiddenDependency, Needed } from "../../cluster/model/dependencies.ts";
+import type { OutageRun } from "../../outages/recovery-time.ts";
+import type { SimplificationFacts } from "../../outages/simplification-facts.ts";
+import { REQUESTS, RESPONSE_TIMES, type Simplification, type SimplificationUse } from "./row.ts";
 import {
   conditionsOf,
   type FailurePeriod,
@@ -24,7 +24,7 @@ import {
   lostPodsAt,
   podLossesOf,
   waitsForPods,
-} from "./run-queries.js";
+} from "./run-queries.ts";
 
 export const singleNode: Simplification = {
   description:

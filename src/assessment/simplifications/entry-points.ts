@@ -1,7 +1,7 @@
 /** The simplifications that take the better reading of what a scenario leaves open about its DNS name. */
-import { listText } from "../../base/words.js";
-import { includesTtl, isShiftStep } from "../../cluster/entry-points/dns-shifts.js";
-import { REQUESTS, RESPONSE_TIMES, type Simplification } from "./row.js";
+import { listText } from "../../base/words.ts";
+import { includesTtl, isShiftStep } from "../../cluster/entry-points/dns-shifts.ts";
+import { REQUESTS, RESPONSE_TIMES, type Simplification } from "./row.ts";
 
 export const skippedEntryPoint: Simplification = {
   description:

@@ -1,11 +1,11 @@
 /** The simplifications that make a failover safer or easier than it is with the real product. */
-import { hasTrait } from "../../base/failures/failure-kinds.js";
-import { SECOND } from "../../base/units/time.js";
-import { nameText } from "../../base/words.js";
-import type { OutageRun } from "../../outages/recovery-time.js";
-import { staysUnfenced } from "../../outages/unfenced-returns.js";
-import { LOST_WRITES, REQUESTS, SERVING, type Simplification } from "./row.js";
-import { conditionsOf, failuresOf, holdsAt, lostPodsAt, metricOf } from "./run-queries.js";
+import { hasTrait } from "../../base/failures/failure-kinds.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { nameText } from "../../base/words.ts";
+import type { OutageRun } from "../../outages/recovery-time.ts";
+import { staysUnfenced } from "../../outages/unfenced-returns.ts";
+import { LOST_WRITES, REQUESTS, SERVING, type Simplification } from "./row.ts";
+import { conditionsOf, failuresOf, holdsAt, lostPodsAt, metricOf } from "./run-queries.ts";
 
 export const laggingReplica: Simplification = {
   description:

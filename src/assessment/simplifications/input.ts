@@ -8,14 +8,14 @@
  * and has relied on nothing. A run that loses the whole main cluster has relied on `missingObject`.
  */
 
-import { failureNameOf } from "../../base/failures/occurrence-names.js";
-import type { SimplificationName } from "../../base/simplification-names.js";
-import { type ObjectiveDoubt, WARNINGS } from "../../base/warnings.js";
-import type { InputDoubt } from "../../cluster/model/dependencies.js";
-import type { OutageRun } from "../../outages/recovery-time.js";
-import type { SimplificationFacts } from "../../outages/simplification-facts.js";
-import { LOST_WRITES, SERVING, type Simplification, type SimplificationUse } from "./row.js";
-import { servicesNeeding } from "./run-queries.js";
+import { failureNameOf } from "../../base/failures/occurrence-names.ts";
+import type { SimplificationName } from "../../base/simplification-names.ts";
+import { type ObjectiveDoubt, WARNINGS } from "../../base/warnings.ts";
+import type { InputDoubt } from "../../cluster/model/dependencies.ts";
+import type { OutageRun } from "../../outages/recovery-time.ts";
+import type { SimplificationFacts } from "../../outages/simplification-facts.ts";
+import { LOST_WRITES, SERVING, type Simplification, type SimplificationUse } from "./row.ts";
+import { servicesNeeding } from "./run-queries.ts";
 
 const FAILED_REQUESTS = ["availability", "requestsLost"];
 

@@ -7,15 +7,15 @@
  * For example, five Cassandra pods lose two, and the model lets the other three serve. With three replicas of each partition,
  * both lost pods can have held the same one, so the run has relied on the row. After the loss of one pod it has not.
  */
-import { hasTrait } from "../../base/failures/failure-kinds.js";
-import type { CentreLoss } from "../../base/metrics/replication.js";
-import type { Micros } from "../../base/units/time.js";
-import { nameText } from "../../base/words.js";
-import { topicsOf } from "../../cluster/applications/rules/model.js";
-import type { OutageRun } from "../../outages/recovery-time.js";
-import type { StoreFacts } from "../../outages/simplification-facts.js";
-import { LOST_WRITES, SERVING, type Simplification, type SimplificationUse } from "./row.js";
-import { conditionsOf, holdsAt, isActive, lostPodsAt, metricOf, podsDuring } from "./run-queries.js";
+import { hasTrait } from "../../base/failures/failure-kinds.ts";
+import type { CentreLoss } from "../../base/metrics/replication.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { nameText } from "../../base/words.ts";
+import { topicsOf } from "../../cluster/applications/rules/model.ts";
+import type { OutageRun } from "../../outages/recovery-time.ts";
+import type { StoreFacts } from "../../outages/simplification-facts.ts";
+import { LOST_WRITES, SERVING, type Simplification, type SimplificationUse } from "./row.ts";
+import { conditionsOf, holdsAt, isActive, lostPodsAt, metricOf, podsDuring } from "./run-queries.ts";
 
 export const lostPartitions: Simplification = {
   description:

@@ -1,8 +1,8 @@
 /** The form of a row of the table of simplifications (table.ts), and the groups of metrics that the rows name. */
 
-import type { OutageRun } from "../../outages/recovery-time.js";
-import type { SimplificationFacts } from "../../outages/simplification-facts.js";
-import type { MeasuredFailure } from "../../outages/types.js";
+import type { OutageRun } from "../../outages/recovery-time.ts";
+import type { SimplificationFacts } from "../../outages/simplification-facts.ts";
+import type { MeasuredFailure } from "../../outages/types.ts";
 
 /** A known difference from reality that can make a result too good. The manual's tables are generated from its texts. */
 export interface Simplification {

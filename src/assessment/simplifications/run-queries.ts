@@ -1,19 +1,19 @@
 /** The questions that several rows of the table of simplifications ask about a run. */
 
-import { failureNameOf } from "../../base/failures/occurrence-names.js";
-import type { ConditionRow } from "../../base/metrics/conditions.js";
+import { failureNameOf } from "../../base/failures/occurrence-names.ts";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
 import {
   type DataPod,
   type FailureRow,
   type InjectedFailure,
   isOfStep,
   outageStartUs,
-} from "../../base/metrics/replication.js";
-import { sumOf } from "../../base/units/lists.js";
-import type { Micros } from "../../base/units/time.js";
-import type { OutageRun } from "../../outages/recovery-time.js";
-import type { LinkDelay, SimplificationFacts } from "../../outages/simplification-facts.js";
-import { REQUESTS, type SimplificationUse } from "./row.js";
+} from "../../base/metrics/replication.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { OutageRun } from "../../outages/recovery-time.ts";
+import type { LinkDelay, SimplificationFacts } from "../../outages/simplification-facts.ts";
+import { REQUESTS, type SimplificationUse } from "./row.ts";
 
 /** `endedUs` is null if the period lasts until the end of the run. */
 export type FailurePeriod = Pick<InjectedFailure, "atUs" | "endedUs">;

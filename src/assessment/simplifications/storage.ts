@@ -1,11 +1,11 @@
 /** The simplifications of where data is: in volumes, in declared copies, or in a store that no profile recognises. */
-import type { CentreLoss } from "../../base/metrics/replication.js";
-import type { Micros } from "../../base/units/time.js";
-import { listText, nameText } from "../../base/words.js";
-import type { OutageRun } from "../../outages/recovery-time.js";
-import type { SimplificationFacts } from "../../outages/simplification-facts.js";
-import { LOST_WRITES, REQUESTS, SERVING, type Simplification, type SimplificationUse } from "./row.js";
-import { conditionsOf, dependentsOf, holdsAt, lostPodsAt, podLossesOf, podsDuring } from "./run-queries.js";
+import type { CentreLoss } from "../../base/metrics/replication.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { listText, nameText } from "../../base/words.ts";
+import type { OutageRun } from "../../outages/recovery-time.ts";
+import type { SimplificationFacts } from "../../outages/simplification-facts.ts";
+import { LOST_WRITES, REQUESTS, SERVING, type Simplification, type SimplificationUse } from "./row.ts";
+import { conditionsOf, dependentsOf, holdsAt, lostPodsAt, podLossesOf, podsDuring } from "./run-queries.ts";
 
 export const survivingVolume: Simplification = {
   description:

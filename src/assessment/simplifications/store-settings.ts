@@ -8,15 +8,15 @@
  * loses power for 30 seconds has relied on the row. One in which two centres reboot four minutes apart has not.
  */
 import { max, sum } from "d3-array";
-import { hasTrait } from "../../base/failures/failure-kinds.js";
-import type { DataPod, FailureRow, InjectedFailure } from "../../base/metrics/replication.js";
-import type { Micros } from "../../base/units/time.js";
-import { nameText } from "../../base/words.js";
-import type { StoreRisk } from "../../cluster/model/store-risks.js";
-import type { OutageRun } from "../../outages/recovery-time.js";
-import { memberLosses } from "./partitions.js";
-import { LOST_WRITES, SERVING, type Simplification, type SimplificationUse } from "./row.js";
-import { conditionsOf, failuresOf, lostPodsAt, podLossesOf, podsDuring } from "./run-queries.js";
+import { hasTrait } from "../../base/failures/failure-kinds.ts";
+import type { DataPod, FailureRow, InjectedFailure } from "../../base/metrics/replication.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { nameText } from "../../base/words.ts";
+import type { StoreRisk } from "../../cluster/model/store-risks.ts";
+import type { OutageRun } from "../../outages/recovery-time.ts";
+import { memberLosses } from "./partitions.ts";
+import { LOST_WRITES, SERVING, type Simplification, type SimplificationUse } from "./row.ts";
+import { conditionsOf, failuresOf, lostPodsAt, podLossesOf, podsDuring } from "./run-queries.ts";
 
 export const storeSetting: Simplification = {
   description:

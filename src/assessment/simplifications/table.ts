@@ -17,21 +17,21 @@
  * docs/reference/simplifications.md is generated from the rows.
  */
 
-import { present } from "../../base/assert.js";
-import { SIMPLIFICATION_NAMES, type SimplificationName } from "../../base/simplification-names.js";
-import type { OutageRun } from "../../outages/recovery-time.js";
-import type { SimplificationFacts } from "../../outages/simplification-facts.js";
-import type { TrialFacts } from "../../outages/trial-facts.js";
-import type { MeasuredFailure } from "../../outages/types.js";
-import { assumedCopyTime, keptBackup, protectedBackup, unrestoredCopy } from "./backups.js";
+import { present } from "../../base/assert.ts";
+import { SIMPLIFICATION_NAMES, type SimplificationName } from "../../base/simplification-names.ts";
+import type { OutageRun } from "../../outages/recovery-time.ts";
+import type { SimplificationFacts } from "../../outages/simplification-facts.ts";
+import type { TrialFacts } from "../../outages/trial-facts.ts";
+import type { MeasuredFailure } from "../../outages/types.ts";
+import { assumedCopyTime, keptBackup, protectedBackup, unrestoredCopy } from "./backups.ts";
 import {
   busyControlPlane,
   formerControlPlane,
   launchedNodes,
   lostAutoscaler,
   standbyCentre,
-} from "./capacity.js";
-import { clientHop, holdTimer, killedRequests, lossyCommits, proxyTimeout, slowRequests } from "./delays.js";
+} from "./capacity.ts";
+import { clientHop, holdTimer, killedRequests, lossyCommits, proxyTimeout, slowRequests } from "./delays.ts";
 import {
   autoscalerFlag,
   cachedAddress,
@@ -47,8 +47,8 @@ import {
   unlistedCall,
   waitingInitContainer,
   wrongPort,
-} from "./dependencies.js";
-import { includedTtl, skippedEntryPoint } from "./entry-points.js";
+} from "./dependencies.ts";
+import { includedTtl, skippedEntryPoint } from "./entry-points.ts";
 import {
   deletedPrimary,
   globalFailover,
@@ -58,21 +58,21 @@ import {
   undocumentedStep,
   unfencedCluster,
   unfencedReturn,
-} from "./failovers.js";
-import { inputWarning, missingLoadBalancer, missingObject, warmUpFailure } from "./input.js";
-import { lostPartitions } from "./partitions.js";
-import type { Simplification, SimplificationUse } from "./row.js";
-import { dependentsOf } from "./run-queries.js";
+} from "./failovers.ts";
+import { inputWarning, missingLoadBalancer, missingObject, warmUpFailure } from "./input.ts";
+import { lostPartitions } from "./partitions.ts";
+import type { Simplification, SimplificationUse } from "./row.ts";
+import { dependentsOf } from "./run-queries.ts";
 import {
   emptyVolume,
   primaryWithoutPods,
   survivingVolume,
   undetectedStore,
   unpromotedCopy,
-} from "./storage.js";
-import { storeSetting } from "./store-settings.js";
-import { unlimitedPods } from "./unlimited-pods.js";
-import { useKey } from "./use-key.js";
+} from "./storage.ts";
+import { storeSetting } from "./store-settings.ts";
+import { unlimitedPods } from "./unlimited-pods.ts";
+import { useKey } from "./use-key.ts";
 
 export const SIMPLIFICATIONS: Readonly<Record<SimplificationName, Simplification>> = {
   survivingVolume,

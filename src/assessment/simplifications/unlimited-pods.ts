@@ -10,14 +10,14 @@
  * reason for a WARN.
  */
 
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { lacksCapacity } from "../../base/metrics/pending-reasons.js";
-import type { FailureRow, WorkloadPods } from "../../base/metrics/replication.js";
-import { sumOf } from "../../base/units/lists.js";
-import { nameText } from "../../base/words.js";
-import type { OutageRun } from "../../outages/recovery-time.js";
-import type { SimplificationFacts } from "../../outages/simplification-facts.js";
-import type { MeasuredFailure } from "../../outages/types.js";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import { lacksCapacity } from "../../base/metrics/pending-reasons.ts";
+import type { FailureRow, WorkloadPods } from "../../base/metrics/replication.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import { nameText } from "../../base/words.ts";
+import type { OutageRun } from "../../outages/recovery-time.ts";
+import type { SimplificationFacts } from "../../outages/simplification-facts.ts";
+import type { MeasuredFailure } from "../../outages/types.ts";
 import {
   busyLimit,
   busyText,
@@ -25,9 +25,9 @@ import {
   isUnlimited,
   lossesWithinClusters,
   servingFractions,
-} from "./busy-limit.js";
-import { REQUESTS, RESPONSE_TIMES, type Simplification, type SimplificationUse } from "./row.js";
-import { conditionsOf, holdsAt, lostPodsAt, servicesNeeding } from "./run-queries.js";
+} from "./busy-limit.ts";
+import { REQUESTS, RESPONSE_TIMES, type Simplification, type SimplificationUse } from "./row.ts";
+import { conditionsOf, holdsAt, lostPodsAt, servicesNeeding } from "./run-queries.ts";
 
 export const unlimitedPods: Simplification = {
   description: "Without a load model, one pod serves any load.",

@@ -9,18 +9,18 @@
  * 2 × (5 − 2) = 6 cores. `web` needs all of them, so any Job counts. With nodes of 16 cores, Jobs of up to 22 cores do not.
  */
 
-import { sumOf } from "../../base/units/lists.js";
-import type { ClusterModel } from "../../cluster/model/clusters.js";
-import { Placements } from "../../cluster/results/placement.js";
-import type { PodTemplate } from "../../kube/api/pods.js";
-import { LABEL_HOSTNAME, LABEL_ZONE } from "../../kube/api/well-known.js";
-import type { CronJob } from "../../kube/api/workloads.js";
-import { isWorkload, ownerSubjectOf, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.js";
-import { amountOf, podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
-import { type CronPeriod, jobMinutesOf, podCountOf } from "../../scenario/compile/cron-periods.js";
-import type { Topology, TopologyNode } from "../../topology/topology.js";
-import { jobCalendar } from "./job-calendar.js";
-import type { LoadedWorkload } from "./loaded-workloads.js";
+import { sumOf } from "../../base/units/lists.ts";
+import type { ClusterModel } from "../../cluster/model/clusters.ts";
+import { Placements } from "../../cluster/results/placement.ts";
+import type { PodTemplate } from "../../kube/api/pods.ts";
+import { LABEL_HOSTNAME, LABEL_ZONE } from "../../kube/api/well-known.ts";
+import type { CronJob } from "../../kube/api/workloads.ts";
+import { isWorkload, ownerSubjectOf, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.ts";
+import { amountOf, podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.ts";
+import { type CronPeriod, jobMinutesOf, podCountOf } from "../../scenario/compile/cron-periods.ts";
+import type { Topology, TopologyNode } from "../../topology/topology.ts";
+import { jobCalendar } from "./job-calendar.ts";
+import type { LoadedWorkload } from "./loaded-workloads.ts";
 
 export interface CrowdingJob {
   readonly cronJob: CronJob;

@@ -9,19 +9,19 @@
  */
 
 import { bisector } from "d3-array";
-import { present } from "../../base/assert.js";
-import { sumOf } from "../../base/units/lists.js";
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import { DAY, MILLISECOND, MINUTE, type Micros } from "../../base/units/time.js";
-import { coresUsed } from "../../cluster/load/rules/cost.js";
+import { present } from "../../base/assert.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import { DAY, MILLISECOND, MINUTE, type Micros } from "../../base/units/time.ts";
+import { coresUsed } from "../../cluster/load/rules/cost.ts";
 import {
   type RatePattern,
   statedDemandAt,
   turningPointsUs,
   varies,
-} from "../../cluster/load/rules/demand.js";
-import type { Model } from "../../cluster/model/model.js";
-import { type RequestRate, requestRates } from "../../cluster/model/request-rates.js";
+} from "../../cluster/load/rules/demand.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { type RequestRate, requestRates } from "../../cluster/model/request-rates.ts";
 
 export interface TrafficMoment {
   /** Its position in {@link StatedDay.moments}. */

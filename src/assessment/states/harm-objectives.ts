@@ -1,7 +1,7 @@
 /** Says which objectives must hold in every state. */
 
-import { METRICS } from "../../base/metrics/metric-table.js";
-import { isOnLatency, type Objective } from "../../scenario/objectives.js";
+import { METRICS } from "../../base/metrics/metric-table.ts";
+import { isOnLatency, type Objective } from "../../scenario/objectives.ts";
 
 /** The metrics of harm that a run has even without a failure. */
 const HARM_METRICS: readonly string[] = ["availability", "requestsLost", "podsPendingAtEnd"];

@@ -8,14 +8,14 @@
  * Job of `closing` is on 1 April, and the two first meet on 1 October 2028.
  */
 
-import type { CronJob } from "../../kube/api/workloads.js";
+import type { CronJob } from "../../kube/api/workloads.ts";
 import {
   type CronPeriod,
   cronPeriods,
   dueMinutes,
   followsDates,
   jobMinutesOf,
-} from "../../scenario/compile/cron-periods.js";
+} from "../../scenario/compile/cron-periods.ts";
 
 /** The times are in minutes since the Unix epoch. */
 interface SearchedDates {

@@ -13,20 +13,20 @@
  */
 
 import { bisectRight, cumsum } from "d3-array";
-import { present } from "../../base/assert.js";
-import type { StateJobs } from "../../base/metrics/cluster-state.js";
-import { MINUTE, type Micros } from "../../base/units/time.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import type { Model } from "../../cluster/model/model.js";
-import { dateText } from "../../kube/read/cron-times.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { hasInterval } from "../../scenario/compile/cron-periods.js";
-import { SCENARIO_DEFAULTS } from "../../scenario/defaults.js";
-import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
-import { type CrowdingJob, crowdingJobsIn } from "./crowding-jobs.js";
-import type { StatedDay, TrafficMoment } from "./day.js";
-import { DAY_MINUTES } from "./job-calendar.js";
-import type { LoadedWorkload } from "./loaded-workloads.js";
+import { present } from "../../base/assert.ts";
+import type { StateJobs } from "../../base/metrics/cluster-state.ts";
+import { MINUTE, type Micros } from "../../base/units/time.ts";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { dateText } from "../../kube/read/cron-times.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { hasInterval } from "../../scenario/compile/cron-periods.ts";
+import { SCENARIO_DEFAULTS } from "../../scenario/defaults.ts";
+import type { ScenarioSpec } from "../../scenario/schema/scenario.ts";
+import { type CrowdingJob, crowdingJobsIn } from "./crowding-jobs.ts";
+import type { StatedDay, TrafficMoment } from "./day.ts";
+import { DAY_MINUTES } from "./job-calendar.ts";
+import type { LoadedWorkload } from "./loaded-workloads.ts";
 
 export interface JobTime {
   readonly jobs: StateJobs;

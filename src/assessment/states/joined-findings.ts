@@ -1,9 +1,9 @@
 /** Joins what the challenge has found in several states, so that the user reads each weakness once, and the worst first. */
 
-import { type Challenge, decidingMisses, type Risk } from "../challenge/risks.js";
-import { distinctMisses } from "../challenge/witnessed-risks.js";
-import { joinedFindings } from "../choice/candidates.js";
-import { isSameMiss } from "./state-runs.js";
+import { type Challenge, decidingMisses, type Risk } from "../challenge/risks.ts";
+import { distinctMisses } from "../challenge/witnessed-risks.ts";
+import { joinedFindings } from "../choice/candidates.ts";
+import { isSameMiss } from "./state-runs.ts";
 
 /** A subject that the own runs of a state let down needs no further risk for a placement in it, but gains its misses. */
 export function withPlacementRisks(ofOwnRuns: readonly Risk[], ofPlacements: readonly Risk[]): Risk[] {

@@ -1,13 +1,13 @@
 /** Follows each workload through the stated day (day.ts): its requests, the pods that it has for them, and what a loss leaves. */
 
-import { present } from "../../base/assert.js";
-import { coresUsed } from "../../cluster/load/rules/cost.js";
-import { type ClusterModel, clustersOf } from "../../cluster/model/clusters.js";
-import type { Model } from "../../cluster/model/model.js";
-import { runningRequestCores } from "../../cluster/model/pod-resources.js";
-import type { WorkloadObject } from "../../kube/api/workloads.js";
-import { isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.js";
-import type { StatedDay, TrafficMoment } from "./day.js";
+import { present } from "../../base/assert.ts";
+import { coresUsed } from "../../cluster/load/rules/cost.ts";
+import { type ClusterModel, clustersOf } from "../../cluster/model/clusters.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { runningRequestCores } from "../../cluster/model/pod-resources.ts";
+import type { WorkloadObject } from "../../kube/api/workloads.ts";
+import { isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.ts";
+import type { StatedDay, TrafficMoment } from "./day.ts";
 import {
   type AutoscaledWorkload,
   autoscaledWorkloads,
@@ -15,7 +15,7 @@ import {
   podsWanted,
   replicaRange,
   toleranceOf,
-} from "./replicas.js";
+} from "./replicas.ts";
 
 /** A workload of one cluster that has a request cost, an autoscaler or both. */
 export interface LoadedWorkload {

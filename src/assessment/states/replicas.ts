@@ -9,17 +9,17 @@
  * above, it settles on 5. Coming from below, it stays at 4, which are 7 % above the target.
  */
 
-import { withNamespace } from "../../base/metrics/subject.js";
-import { sumOf } from "../../base/units/lists.js";
-import { milliValue } from "../../base/units/quantity.js";
-import { coresUsed } from "../../cluster/load/rules/cost.js";
-import type { Model } from "../../cluster/model/model.js";
-import { workloadsBehind } from "../../cluster/model/request-rates.js";
-import type { HorizontalPodAutoscalerSpec, MetricSpec } from "../../kube/api/autoscaling.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { type PodSpec, sidecarsOf } from "../../kube/api/pods.js";
-import type { WorkloadObject } from "../../kube/api/workloads.js";
-import { isScalable, scaleTargetOf, subjectOf } from "../../kube/rules/workload-kinds.js";
+import { withNamespace } from "../../base/metrics/subject.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import { milliValue } from "../../base/units/quantity.ts";
+import { coresUsed } from "../../cluster/load/rules/cost.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { workloadsBehind } from "../../cluster/model/request-rates.ts";
+import type { HorizontalPodAutoscalerSpec, MetricSpec } from "../../kube/api/autoscaling.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { type PodSpec, sidecarsOf } from "../../kube/api/pods.ts";
+import type { WorkloadObject } from "../../kube/api/workloads.ts";
+import { isScalable, scaleTargetOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
 
 export interface AutoscaledWorkload {
   readonly workload: WorkloadObject & { readonly replicas: number };

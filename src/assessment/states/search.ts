@@ -14,22 +14,22 @@
  * early, they are all tried before any history or doubt. That order changes no result, unless `endsAtFail` leaves out the rest.
  */
 
-import type { ClusterState } from "../../base/metrics/cluster-state.js";
-import type { Version } from "../../experiments/input/derived-scenario.js";
-import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
-import { REQUIREMENTS } from "../../outages/types.js";
-import type { ObjectiveOrRequirements } from "../challenge/baselines.js";
-import { unlessStopped } from "../challenge/errors.js";
-import { looksForFailFirst } from "../challenge/passes.js";
-import type { ChallengeOptions } from "../challenge/placements.js";
-import { type Challenge, decidingMisses } from "../challenge/risks.js";
-import { statesToTry } from "../challenge/scope.js";
-import { reaches } from "../depth.js";
-import { ScenarioReading } from "../doubts/scenario-reading.js";
-import { challengeWithDoubts } from "../doubts/search.js";
-import { boundsHarm } from "./harm-objectives.js";
-import { joinedChallenges } from "./joined-findings.js";
-import { type BegunState, beginState, challengeIn, countsForVerdict } from "./state-challenge.js";
+import type { ClusterState } from "../../base/metrics/cluster-state.ts";
+import type { Version } from "../../experiments/input/derived-scenario.ts";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.ts";
+import { REQUIREMENTS } from "../../outages/types.ts";
+import type { ObjectiveOrRequirements } from "../challenge/baselines.ts";
+import { unlessStopped } from "../challenge/errors.ts";
+import { looksForFailFirst } from "../challenge/passes.ts";
+import type { ChallengeOptions } from "../challenge/placements.ts";
+import { type Challenge, decidingMisses } from "../challenge/risks.ts";
+import { statesToTry } from "../challenge/scope.ts";
+import { reaches } from "../depth.ts";
+import { ScenarioReading } from "../doubts/scenario-reading.ts";
+import { challengeWithDoubts } from "../doubts/search.ts";
+import { boundsHarm } from "./harm-objectives.ts";
+import { joinedChallenges } from "./joined-findings.ts";
+import { type BegunState, beginState, challengeIn, countsForVerdict } from "./state-challenge.ts";
 
 /** `version` is `files`, compiled with one policy. Returns undefined if it was interrupted. */
 export function challengeInAllStates(

@@ -6,17 +6,17 @@
  * nodes, so the runs of that state start with 4.
  */
 
-import type { PodRow } from "../../base/metrics/replication.js";
-import type { Micros } from "../../base/units/time.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import type { Model } from "../../cluster/model/model.js";
-import { settlingUs } from "../../outages/settling.js";
-import type { NodePoolCount } from "../../scenario/compile/topology.js";
-import { withPoolCount, withPools } from "../../scenario/pool-counts.js";
-import { fullReference } from "../../scenario/scalars.js";
-import type { Scenario, ScenarioFields } from "../../scenario/schema/scenario.js";
-import { TrialSimulator } from "../challenge/trial-simulator.js";
-import type { ScenarioReading } from "../doubts/scenario-reading.js";
+import type { PodRow } from "../../base/metrics/replication.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { settlingUs } from "../../outages/settling.ts";
+import type { NodePoolCount } from "../../scenario/compile/topology.ts";
+import { withPoolCount, withPools } from "../../scenario/pool-counts.ts";
+import { fullReference } from "../../scenario/scalars.ts";
+import type { Scenario, ScenarioFields } from "../../scenario/schema/scenario.ts";
+import { TrialSimulator } from "../challenge/trial-simulator.ts";
+import type { ScenarioReading } from "../doubts/scenario-reading.ts";
 
 /** Returns the fields that start a scenario with the settled nodes. */
 export type NodesChange = (scenario: Scenario) => ScenarioFields;

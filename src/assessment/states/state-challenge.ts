@@ -1,19 +1,19 @@
 /** Challenges a scenario in one of its other states, and marks what is found there with that state. */
 
-import type { ClusterState } from "../../base/metrics/cluster-state.js";
-import type { Version } from "../../experiments/input/derived-scenario.js";
-import type { ObjectiveOrRequirements } from "../challenge/baselines.js";
-import { type CertainFail, failingMiss } from "../challenge/certain-fail.js";
-import type { ChosenRun } from "../challenge/chosen-runs.js";
-import { looksForFailFirst } from "../challenge/passes.js";
-import type { Challenge, Risk } from "../challenge/risks.js";
-import type { ScenarioReading } from "../doubts/scenario-reading.js";
-import { challengeWithDoubts } from "../doubts/search.js";
-import { boundsHarm } from "./harm-objectives.js";
-import { withPlacementRisks } from "./joined-findings.js";
-import { readingIn, type StateReading } from "./state-reading.js";
-import { loadsIn, ownRunsIn, risksOfOwnRuns, type StateRuns, worseRunsIn } from "./state-runs.js";
-import { STATES } from "./table.js";
+import type { ClusterState } from "../../base/metrics/cluster-state.ts";
+import type { Version } from "../../experiments/input/derived-scenario.ts";
+import type { ObjectiveOrRequirements } from "../challenge/baselines.ts";
+import { type CertainFail, failingMiss } from "../challenge/certain-fail.ts";
+import type { ChosenRun } from "../challenge/chosen-runs.ts";
+import { looksForFailFirst } from "../challenge/passes.ts";
+import type { Challenge, Risk } from "../challenge/risks.ts";
+import type { ScenarioReading } from "../doubts/scenario-reading.ts";
+import { challengeWithDoubts } from "../doubts/search.ts";
+import { boundsHarm } from "./harm-objectives.ts";
+import { withPlacementRisks } from "./joined-findings.ts";
+import { readingIn, type StateReading } from "./state-reading.ts";
+import { loadsIn, ownRunsIn, risksOfOwnRuns, type StateRuns, worseRunsIn } from "./state-runs.ts";
+import { STATES } from "./table.ts";
 
 /** A state whose own runs have been made. */
 export interface BegunState extends StateReading {

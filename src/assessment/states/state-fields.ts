@@ -1,10 +1,10 @@
 /** Writes a state (table.ts) as fields of the scenario, so that the simulator needs to know nothing of states. */
 
-import type { ClusterState, StateReplicas } from "../../base/metrics/cluster-state.js";
-import { formatDuration } from "../../base/units/time.js";
-import { fullReference } from "../../scenario/scalars.js";
-import type { ScenarioFields, ScenarioSpec } from "../../scenario/schema/scenario.js";
-import type { WorkloadInput } from "../../scenario/schema/workload.js";
+import type { ClusterState, StateReplicas } from "../../base/metrics/cluster-state.ts";
+import { formatDuration } from "../../base/units/time.ts";
+import { fullReference } from "../../scenario/scalars.ts";
+import type { ScenarioFields, ScenarioSpec } from "../../scenario/schema/scenario.ts";
+import type { WorkloadInput } from "../../scenario/schema/workload.ts";
 
 type OwnWorkload = Pick<WorkloadInput, "overrides" | "placement">;
 

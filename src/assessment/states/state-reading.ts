@@ -1,14 +1,14 @@
 /** The scenario in one of its states (table.ts), with the failures and objectives of the scenario as it is written. */
 
-import { present } from "../../base/assert.js";
-import type { ClusterState } from "../../base/metrics/cluster-state.js";
-import { withFields } from "../../experiments/input/derived-scenario.js";
-import { portableScenario } from "../../experiments/input/scenario-file.js";
-import type { Scenario, ScenarioFields } from "../../scenario/schema/scenario.js";
-import type { ChallengeOptions } from "../challenge/placements.js";
-import { joinedFields, type ScenarioReading } from "../doubts/scenario-reading.js";
-import { settledNodes } from "./settled-nodes.js";
-import { stateFields } from "./state-fields.js";
+import { present } from "../../base/assert.ts";
+import type { ClusterState } from "../../base/metrics/cluster-state.ts";
+import { withFields } from "../../experiments/input/derived-scenario.ts";
+import { portableScenario } from "../../experiments/input/scenario-file.ts";
+import type { Scenario, ScenarioFields } from "../../scenario/schema/scenario.ts";
+import type { ChallengeOptions } from "../challenge/placements.ts";
+import { joinedFields, type ScenarioReading } from "../doubts/scenario-reading.ts";
+import { settledNodes } from "./settled-nodes.ts";
+import { stateFields } from "./state-fields.ts";
 
 export interface StateReading {
   readonly reading: ScenarioReading;

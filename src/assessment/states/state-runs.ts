@@ -5,23 +5,23 @@
  * which needs no particular placement. If the state counts for the verdict, its runs also join the scenario's results.
  */
 
-import { present } from "../../base/assert.js";
-import type { ClusterState, StateName } from "../../base/metrics/cluster-state.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import { concurrently } from "../../experiments/runner/concurrency.js";
-import type { StateLoad } from "../../outages/survivor-types.js";
-import type { ChosenRun } from "../challenge/chosen-runs.js";
-import { fixForMisses } from "../challenge/first-fix.js";
-import { measuredMiss, missesIn } from "../challenge/misses.js";
-import { type Risk, STATE_HARMS, type SubjectMiss } from "../challenge/risks.js";
-import { stateFile } from "../challenge/witness.js";
-import { isWorseThanEach } from "../challenge/worse-runs.js";
-import { challengedFailures } from "../doubts/as-written.js";
-import { isSameBound } from "../doubts/counterexamples.js";
-import type { ScenarioReading } from "../doubts/scenario-reading.js";
-import { judgeResults } from "../judgement/judge-scenario.js";
-import { withSurvivors } from "../survivors.js";
-import type { VersionResults } from "../version-results.js";
+import { present } from "../../base/assert.ts";
+import type { ClusterState, StateName } from "../../base/metrics/cluster-state.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import { concurrently } from "../../experiments/runner/concurrency.ts";
+import type { StateLoad } from "../../outages/survivor-types.ts";
+import type { ChosenRun } from "../challenge/chosen-runs.ts";
+import { fixForMisses } from "../challenge/first-fix.ts";
+import { measuredMiss, missesIn } from "../challenge/misses.ts";
+import { type Risk, STATE_HARMS, type SubjectMiss } from "../challenge/risks.ts";
+import { stateFile } from "../challenge/witness.ts";
+import { isWorseThanEach } from "../challenge/worse-runs.ts";
+import { challengedFailures } from "../doubts/as-written.ts";
+import { isSameBound } from "../doubts/counterexamples.ts";
+import type { ScenarioReading } from "../doubts/scenario-reading.ts";
+import { judgeResults } from "../judgement/judge-scenario.ts";
+import { withSurvivors } from "../survivors.ts";
+import type { VersionResults } from "../version-results.ts";
 
 export interface StateRuns {
   readonly failure: FailureModel;

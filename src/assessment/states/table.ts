@@ -11,18 +11,18 @@
  * 8h 45m, when two pods share 1.5 cores, and one of them would have to carry it all.
  */
 
-import { present } from "../../base/assert.js";
-import type { ClusterState, StateJobs, StateName } from "../../base/metrics/cluster-state.js";
-import { sumOf } from "../../base/units/lists.js";
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import type { Micros } from "../../base/units/time.js";
-import { demandAt } from "../../cluster/load/rules/demand.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { Version } from "../../experiments/input/derived-scenario.js";
-import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
-import { factorAt, StatedDay, type TrafficMoment } from "./day.js";
-import { hasCronJobs, type JobTime, jobTimesOf, startInTraffic } from "./job-times.js";
-import { type LoadedWorkload, loadedWorkloads } from "./loaded-workloads.js";
+import { present } from "../../base/assert.ts";
+import type { ClusterState, StateJobs, StateName } from "../../base/metrics/cluster-state.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { demandAt } from "../../cluster/load/rules/demand.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { Version } from "../../experiments/input/derived-scenario.ts";
+import type { ScenarioSpec } from "../../scenario/schema/scenario.ts";
+import { factorAt, StatedDay, type TrafficMoment } from "./day.ts";
+import { hasCronJobs, type JobTime, jobTimesOf, startInTraffic } from "./job-times.ts";
+import { type LoadedWorkload, loadedWorkloads } from "./loaded-workloads.ts";
 
 interface StateRow {
   /**

@@ -9,9 +9,9 @@
  * first node. The loss of that node for 1 minute causes none, but for 5 minutes it does. That is the result.
  */
 
-import { formatDuration, MINUTE, type Micros, SECOND } from "../../base/units/time.js";
-import type { RandomStream } from "../../engine/random.js";
-import { RandomStreams } from "../../engine/random.js";
+import { formatDuration, MINUTE, type Micros, SECOND } from "../../base/units/time.ts";
+import type { RandomStream } from "../../engine/random.ts";
+import { RandomStreams } from "../../engine/random.ts";
 
 /** A failure as it is written in a scenario. */
 export interface ScheduledFailure {

@@ -10,32 +10,32 @@
  * repair, plus the 15 minutes that the cluster needs to settle, and shows the miss.
  */
 
-import { present } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import type { Model, ScenarioModel } from "../../cluster/model/model.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import type { Version } from "../../experiments/input/derived-scenario.js";
-import { compileOpened, type OpenedScenario } from "../../experiments/input/open-scenario.js";
-import { type ObjectiveContext, objectiveContext } from "../../experiments/runner/objective-context.js";
-import { evaluateObjectives, isUntested, type Verdict } from "../../experiments/runner/objectives.js";
-import type { PoolOptions } from "../../experiments/runner/pool.js";
-import { runPlan } from "../../experiments/runner/runner.js";
-import { planRuns } from "../../experiments/runner/runs.js";
-import { type SummaryRow, summarise } from "../../experiments/statistics/summary.js";
-import { Problems } from "../../kube/read/problems.js";
-import { longestUs, settlingUs } from "../../outages/settling.js";
-import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
-import type { Objective } from "../../scenario/objectives.js";
-import { withDerivedScenario } from "../../scenario/scenario.js";
-import { parseFailures } from "../../scenario/schema/failures.js";
-import type { JudgedHarm } from "../judgement/harms.js";
-import { isMissed, isTested, judge, type PolicyOutcome } from "../judgement/judge.js";
-import { outcomesOf } from "../judgement/outcomes.js";
-import type { Reason } from "../judgement/reasons.js";
-import { failsRequirement } from "../judgement/required-recovery.js";
-import { requirementsOf } from "../judgement/requirements.js";
-import type { FailureSchedule } from "./failure-schedules.js";
+import { present } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import type { Model, ScenarioModel } from "../../cluster/model/model.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import type { Version } from "../../experiments/input/derived-scenario.ts";
+import { compileOpened, type OpenedScenario } from "../../experiments/input/open-scenario.ts";
+import { type ObjectiveContext, objectiveContext } from "../../experiments/runner/objective-context.ts";
+import { evaluateObjectives, isUntested, type Verdict } from "../../experiments/runner/objectives.ts";
+import type { PoolOptions } from "../../experiments/runner/pool.ts";
+import { runPlan } from "../../experiments/runner/runner.ts";
+import { planRuns } from "../../experiments/runner/runs.ts";
+import { type SummaryRow, summarise } from "../../experiments/statistics/summary.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { longestUs, settlingUs } from "../../outages/settling.ts";
+import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import { withDerivedScenario } from "../../scenario/scenario.ts";
+import { parseFailures } from "../../scenario/schema/failures.ts";
+import type { JudgedHarm } from "../judgement/harms.ts";
+import { isMissed, isTested, judge, type PolicyOutcome } from "../judgement/judge.ts";
+import { outcomesOf } from "../judgement/outcomes.ts";
+import type { Reason } from "../judgement/reasons.ts";
+import { failsRequirement } from "../judgement/required-recovery.ts";
+import { requirementsOf } from "../judgement/requirements.ts";
+import type { FailureSchedule } from "./failure-schedules.ts";
 
 export type ScheduleMiss = (
   | { readonly kind: "objective"; readonly verdict: Verdict }

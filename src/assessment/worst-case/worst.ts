@@ -9,16 +9,16 @@
  * which still does.
  */
 
-import { present } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { Version } from "../../experiments/input/derived-scenario.js";
-import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
-import type { PoolOptions } from "../../experiments/runner/pool.js";
-import type { Objective } from "../../scenario/objectives.js";
-import type { Reason } from "../judgement/reasons.js";
-import { type FailureSchedule, type FailureTargets, findWorst } from "./failure-schedules.js";
-import { type ScheduleMiss, ScheduleTrials } from "./schedule-trials.js";
+import { present } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { Version } from "../../experiments/input/derived-scenario.ts";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.ts";
+import type { PoolOptions } from "../../experiments/runner/pool.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import type { Reason } from "../judgement/reasons.ts";
+import { type FailureSchedule, type FailureTargets, findWorst } from "./failure-schedules.ts";
+import { type ScheduleMiss, ScheduleTrials } from "./schedule-trials.ts";
 
 export interface ScheduleSearchOptions extends PoolOptions {
   /** How many random failure schedules to try for each number of failures. */

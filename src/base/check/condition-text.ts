@@ -1,5 +1,5 @@
-import { secondsText } from "../units/duration-text.js";
-import type { Condition } from "./result.js";
+import { secondsText } from "../units/duration-text.ts";
+import type { Condition } from "./result.ts";
 
 /** The clause that follows "if" in a title or in a list of trials. */
 export function conditionText({ timing, thresholdSeconds }: Condition): string {

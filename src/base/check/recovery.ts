@@ -1,5 +1,5 @@
 /** Tells the outages that end with a repair from those that do not. */
-import type { Finding, Trial } from "./result.js";
+import type { Finding, Trial } from "./result.ts";
 
 /**
  * Whether an outage that lasts to the end of this trial would also outlast a repair. A drain, a rollout or a spot

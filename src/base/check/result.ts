@@ -3,8 +3,8 @@
  * Times are in seconds, as in the JSON output.
  */
 
-import type { Assumption } from "../assumption.js";
-import type { Omission } from "../problem.js";
+import type { Assumption } from "../assumption.ts";
+import type { Omission } from "../problem.ts";
 
 /** From the most to the least severe. */
 export const SEVERITIES = ["critical", "warning", "info"] as const;

@@ -1,6 +1,6 @@
 /** The result of a check after the accepted findings, the baseline and `--fail-on` have been applied to it. */
-import type { UncheckedRecord } from "../released-problems.js";
-import { type CheckResult, type Finding, type Location, SEVERITIES, type Severity } from "./result.js";
+import type { UncheckedRecord } from "../released-problems.ts";
+import { type CheckResult, type Finding, type Location, SEVERITIES, type Severity } from "./result.ts";
 
 export const FAIL_ON = [...SEVERITIES, "never"] as const;
 

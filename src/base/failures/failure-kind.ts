@@ -1,6 +1,6 @@
 /** The shape of an entry in the table of failure kinds (failure-kinds.ts). */
-import type { FailureParameters, FaultInjector } from "./fault-injector.js";
-import type { FailureScope, FailureTarget } from "./targets.js";
+import type { FailureParameters, FaultInjector } from "./fault-injector.ts";
+import type { FailureScope, FailureTarget } from "./targets.ts";
 
 export interface FailureKind {
   /**

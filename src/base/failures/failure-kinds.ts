@@ -3,11 +3,11 @@
  * cluster fuzzer and the manual all read it, so a new kind is one more entry here.
  */
 
-import { fail } from "../assert.js";
-import { percentText } from "../metrics/metric-text.js";
-import type { FailureKind, FailureSubject, FailureTrait } from "./failure-kind.js";
-import type { FailureParameters } from "./fault-injector.js";
-import { type FailureTarget, isMachine } from "./targets.js";
+import { fail } from "../assert.ts";
+import { percentText } from "../metrics/metric-text.ts";
+import type { FailureKind, FailureSubject, FailureTrait } from "./failure-kind.ts";
+import type { FailureParameters } from "./fault-injector.ts";
+import { type FailureTarget, isMachine } from "./targets.ts";
 
 const MACHINES = [
   "node",

@@ -1,6 +1,6 @@
 /** The ways in which an objective can name the failures that it applies to. */
-import { namePattern } from "../name-pattern.js";
-import { type TopologyTerms, termFor } from "../topology-terms.js";
+import { namePattern } from "../name-pattern.ts";
+import { type TopologyTerms, termFor } from "../topology-terms.ts";
 
 /** The first five are the losses that `--survive` takes. */
 export const FAILURE_CLASSES = [

@@ -2,8 +2,8 @@
  * The interface through which a kind of failure acts on a cluster. It lets the table of failure kinds be
  * defined without importing the simulation.
  */
-import type { Micros } from "../units/time.js";
-import type { FailureTarget } from "./targets.js";
+import type { Micros } from "../units/time.ts";
+import type { FailureTarget } from "./targets.ts";
 
 /** How much a link or a disk is degraded. */
 export interface Slowdown {

@@ -1,5 +1,5 @@
 /** The words that the released formats have for the kinds of failure. */
-import type { FailureKindName } from "./failure-kinds.js";
+import type { FailureKindName } from "./failure-kinds.ts";
 
 const RELEASED_KINDS: Readonly<Partial<Record<FailureKindName | "step", string>>> = {
   linkDown: "cut",

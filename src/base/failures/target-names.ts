@@ -1,5 +1,5 @@
 /** Writes and reads the `scope` of a failure's row. Its format is released: it is in failures.csv and in stored runs. */
-import type { FailureTarget } from "./targets.js";
+import type { FailureTarget } from "./targets.ts";
 
 /** The word before the slash, for each kind of target. */
 const PREFIXES = {

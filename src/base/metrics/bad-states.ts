@@ -1,7 +1,7 @@
 /** Says which conditions are bad states. Each of these gets a diagnosis, even if no request fails. */
-import { MINUTE, type Micros } from "../units/time.js";
-import type { ConditionName, ConditionRow } from "./conditions.js";
-import { parseSubject } from "./subject.js";
+import { MINUTE, type Micros } from "../units/time.ts";
+import type { ConditionName, ConditionRow } from "./conditions.ts";
+import { parseSubject } from "./subject.ts";
 
 const BAD_STATES = [
   "restarts",

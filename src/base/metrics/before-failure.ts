@@ -2,8 +2,8 @@
  * A failure improves some metrics: a node that is down is not in use, and a pod that is replaced is scheduled twice.
  * Policies are therefore ranked by the values that these metrics have before it.
  */
-import type { MetricDefinition } from "./metric-definition.js";
-import type { MetricRef } from "./ranking.js";
+import type { MetricDefinition } from "./metric-definition.ts";
+import type { MetricRef } from "./ranking.ts";
 
 const LABELS = {
   nodesUsed: "Nodes in use before a failure",

@@ -2,10 +2,10 @@
  * What a run observed about a cause of failed requests, as data. The diagnosis (outages/diagnosis) decides by these
  * facts, and only quotes the `detail` of causes.csv.
  */
-import type { Micros } from "../units/time.js";
-import type { CauseName } from "./conditions.js";
-import type { PendingReasons } from "./pending-reasons.js";
-import type { StorageFault } from "./storage-faults.js";
+import type { Micros } from "../units/time.ts";
+import type { CauseName } from "./conditions.ts";
+import type { PendingReasons } from "./pending-reasons.ts";
+import type { StorageFault } from "./storage-faults.ts";
 
 /**
  * A replicated volume of Longhorn, one that Longhorn releases from a lost node, one with a single replica, a MongoDB

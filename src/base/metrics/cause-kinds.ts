@@ -2,7 +2,7 @@
  * The table of reasons for which requests fail. The summary, causes.csv and the manual all read it.
  * CONTRIBUTING.md explains how to add one.
  */
-import type { Setting } from "./settings.js";
+import type { Setting } from "./settings.ts";
 
 /** The parts of a cause, formatted for use in a sentence. */
 export interface CauseWords {

@@ -2,9 +2,9 @@
  * The rows of causes.csv: why requests failed. Every failed request is attributed to one cause at the time it
  * fails, so the rows of a Service add up to its `requestsLost`. cause-kinds.ts has the table of causes.
  */
-import type { Micros } from "../units/time.js";
-import type { CauseFacts } from "./cause-facts.js";
-import type { CauseKindName } from "./cause-kinds.js";
+import type { Micros } from "../units/time.ts";
+import type { CauseFacts } from "./cause-facts.ts";
+import type { CauseKindName } from "./cause-kinds.ts";
 
 /** How a cause made requests fail. Each text completes the sentence "..., so". */
 export const EFFECTS = {

@@ -1,6 +1,6 @@
 /** A state in which a failure can find a cluster. assessment/states/table.ts says when a scenario reaches each. */
 
-import type { Micros } from "../units/time.js";
+import type { Micros } from "../units/time.ts";
 
 export type StateName = (typeof STATE_NAMES)[number];
 export const STATE_NAMES = ["peak", "lowestScale", "beforeScaleUp", "minReplicas", "cronJobs"] as const;

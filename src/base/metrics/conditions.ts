@@ -4,15 +4,15 @@
  * here.
  */
 
-import type { Micros } from "../units/time.js";
-import type { BudgetLimit, Shortage } from "./cause-facts.js";
-import type { DamageFacts } from "./damage-facts.js";
-import type { PendingReasons } from "./pending-reasons.js";
-import type { PodRejection } from "./pod-rejection.js";
-import type { CapacityHolder, LatencyBound, PodProblem, RolloutGap, Slowness } from "./state-facts.js";
-import type { StorageFault } from "./storage-faults.js";
-import { isPlacedStore } from "./subject.js";
-import type { Wait } from "./wait-reasons.js";
+import type { Micros } from "../units/time.ts";
+import type { BudgetLimit, Shortage } from "./cause-facts.ts";
+import type { DamageFacts } from "./damage-facts.ts";
+import type { PendingReasons } from "./pending-reasons.ts";
+import type { PodRejection } from "./pod-rejection.ts";
+import type { CapacityHolder, LatencyBound, PodProblem, RolloutGap, Slowness } from "./state-facts.ts";
+import type { StorageFault } from "./storage-faults.ts";
+import { isPlacedStore } from "./subject.ts";
+import type { Wait } from "./wait-reasons.ts";
 
 /** The meaning of each condition, including what its `amount` counts. */
 export const CONDITIONS = {

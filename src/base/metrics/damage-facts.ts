@@ -1,6 +1,6 @@
 /** What a run records about damaged data: the copy that was restored or why there was none, and the stages of the outage. */
-import type { DataDamage } from "../failures/fault-injector.js";
-import type { Micros } from "../units/time.js";
+import type { DataDamage } from "../failures/fault-injector.ts";
+import type { Micros } from "../units/time.ts";
 
 /** Why no copy can be restored. Of several copies, the one whose cause comes first here was the closest to being of use. */
 export const NO_CLEAN_COPY = [

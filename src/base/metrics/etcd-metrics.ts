@@ -2,7 +2,7 @@
  * The definitions of the metrics that an EtcdStudy run produces. They exclude the warm-up unless their
  * description says otherwise.
  */
-import type { MetricDefinition } from "./metric-definition.js";
+import type { MetricDefinition } from "./metric-definition.ts";
 
 export const ETCD_METRICS = {
   // Leadership

@@ -2,7 +2,7 @@
  * The results of the isolation audit: when each rule was violated, and how much of each workload one failure
  * could take down.
  */
-import type { Micros } from "../units/time.js";
+import type { Micros } from "../units/time.ts";
 
 /** The violations of one rule by one workload, in the period from one failure to the next. */
 export interface IsolationRow {

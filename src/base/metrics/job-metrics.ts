@@ -1,5 +1,5 @@
 /** The metric table's entries for batch workloads. */
-import { type MetricDefinition, statistic, WAIT_SUBJECTS } from "./metric-definition.js";
+import { type MetricDefinition, statistic, WAIT_SUBJECTS } from "./metric-definition.ts";
 
 export const JOB_METRICS = {
   jobWaitMean: {

@@ -1,6 +1,6 @@
 /** A time-weighted gauge: a value that is constant between changes, such as the number of Pending pods. */
-import { assert } from "../assert.js";
-import type { Micros } from "../units/time.js";
+import { assert } from "../assert.ts";
+import type { Micros } from "../units/time.ts";
 
 /**
  * The statistics start at `fromUs`. Earlier changes, made during the warm-up, only set the starting value.

@@ -5,10 +5,10 @@
  * The table has one section for each kind of run, because a few names (`latencyP50`, `leaderChanges`) have a different
  * unit in a Scenario and in an EtcdStudy.
  */
-import { ETCD_METRICS } from "./etcd-metrics.js";
-import type { MetricDefinition } from "./metric-definition.js";
-import type { MetricValue } from "./replication.js";
-import { SCENARIO_METRICS } from "./scenario-metrics.js";
+import { ETCD_METRICS } from "./etcd-metrics.ts";
+import type { MetricDefinition } from "./metric-definition.ts";
+import type { MetricValue } from "./replication.ts";
+import { SCENARIO_METRICS } from "./scenario-metrics.ts";
 
 export type MetricName = keyof typeof SCENARIO_METRICS;
 export type EtcdMetricName = keyof typeof ETCD_METRICS;

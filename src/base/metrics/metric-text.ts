@@ -1,6 +1,6 @@
 /** Formats a metric's values for people. */
-import { durationText } from "../units/duration-text.js";
-import { MILLISECOND, type Micros, SECOND } from "../units/time.js";
+import { durationText } from "../units/duration-text.ts";
+import { MILLISECOND, type Micros, SECOND } from "../units/time.ts";
 
 /** The length of one unit of a metric that measures time. Undefined for all other units. */
 export function timeUnitUs(unit: string): Micros | undefined {

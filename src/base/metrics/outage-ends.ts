@@ -1,11 +1,11 @@
 /** Decides what ended an outage: the cluster itself, an operator, or the repair of the failure. */
 
-import { present } from "../assert.js";
-import type { Micros } from "../units/time.js";
-import type { CauseKindName } from "./cause-kinds.js";
-import { type ConditionRow, isPlacedFailover } from "./conditions.js";
-import { type FailureRow, outageStartUs, type Replication, type ServiceRecovery } from "./replication.js";
-import type { EndedOutage } from "./runbooks.js";
+import { present } from "../assert.ts";
+import type { Micros } from "../units/time.ts";
+import type { CauseKindName } from "./cause-kinds.ts";
+import { type ConditionRow, isPlacedFailover } from "./conditions.ts";
+import { type FailureRow, outageStartUs, type Replication, type ServiceRecovery } from "./replication.ts";
+import type { EndedOutage } from "./runbooks.ts";
 
 /**
  * What ended an outage:

@@ -1,5 +1,5 @@
 /** The rows of outages.csv: when each Service failed its users, and which failures are to blame. */
-import type { Micros } from "../units/time.js";
+import type { Micros } from "../units/time.ts";
 
 /** Only `anyway` and `planned` outages have no part in the RTO. docs/concepts/causes.md explains each. */
 export type Attribution = "failure" | "together" | "step" | "notAttributed" | "anyway" | "planned";

@@ -1,6 +1,6 @@
 /** The metric table's entries for how pods are distributed over the nodes. */
-import { wholeRunMetric } from "./before-failure.js";
-import { type MetricDefinition, statistic } from "./metric-definition.js";
+import { wholeRunMetric } from "./before-failure.ts";
+import { type MetricDefinition, statistic } from "./metric-definition.ts";
 
 export const PACKING_METRICS = {
   nodesUsed: {

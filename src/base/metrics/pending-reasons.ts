@@ -1,4 +1,4 @@
-import { sortTexts } from "../units/lists.js";
+import { sortTexts } from "../units/lists.ts";
 
 /** Why the scheduler found no node for a pod: the data from which it writes its FailedScheduling message. */
 export interface PendingReasons {

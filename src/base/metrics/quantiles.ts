@@ -1,5 +1,5 @@
 /** Computes exact quantiles by keeping every observation. */
-import { assert } from "../assert.js";
+import { assert } from "../assert.ts";
 
 const INITIAL_CAPACITY = 64;
 

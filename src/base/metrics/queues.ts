@@ -1,4 +1,4 @@
-import type { Micros } from "../units/time.js";
+import type { Micros } from "../units/time.ts";
 
 /**
  * One flavor and resource of one of Kueue's ClusterQueues, after the warm-up. The counts and waits are those of

@@ -1,5 +1,5 @@
 /** A ranking of policies or variants by one metric, as plain data. The statistics compute it, and reports show it. */
-import type { RunValue } from "./replication.js";
+import type { RunValue } from "./replication.ts";
 
 /** A metric together with what it is measured for, such as `cluster`. */
 export interface MetricRef {

@@ -2,7 +2,7 @@
  * Reads the reasons from the text of a FailedScheduling message. This is only for messages that come without their
  * reasons, such as the events of a real cluster.
  */
-import type { ConditionRow } from "./conditions.js";
+import type { ConditionRow } from "./conditions.ts";
 import {
   NO_REASONS,
   type PendingReasons,
@@ -10,7 +10,7 @@ import {
   type ReasonCount,
   type SchedulerReason,
   untoleratedTaintReason,
-} from "./pending-reasons.js";
+} from "./pending-reasons.ts";
 
 /** The first pattern that matches decides. They include the wording of older Kubernetes versions. */
 const PATTERNS: readonly (readonly [RegExp, PlainReasonCode])[] = [

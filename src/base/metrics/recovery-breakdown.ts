@@ -6,8 +6,8 @@
  * the other when all lost pods are replaced, which is often much later. To add a stage, add its name to one
  * of the tables below and record a milestone where it is reached.
  */
-import { assert } from "../assert.js";
-import type { Micros } from "../units/time.js";
+import { assert } from "../assert.ts";
+import type { Micros } from "../units/time.ts";
 
 /** The stages until the success rate has recovered, each with the event that ends it. */
 export const USER_STAGES = {

@@ -1,5 +1,5 @@
 /** How much of what the workloads requested before the loss of a centre or site fits on the remaining nodes. */
-import type { Micros } from "../units/time.js";
+import type { Micros } from "../units/time.ts";
 
 /** The resource and the nodes that hold the smallest fraction of what is requested of them. */
 export interface Bottleneck {

@@ -2,8 +2,8 @@
  * Marks the recovery times that ended only because the failure was repaired. Such a time follows the scenario's `for`,
  * so it says nothing about how fast the cluster recovers.
  */
-import { endOf, isProviderRepair, recoveryIn } from "./outage-ends.js";
-import type { FailureRow, MetricValue, Replication } from "./replication.js";
+import { endOf, isProviderRepair, recoveryIn } from "./outage-ends.ts";
+import type { FailureRow, MetricValue, Replication } from "./replication.ts";
 
 type Run = Parameters<typeof endOf>[0] & Pick<Replication, "metrics" | "backends">;
 

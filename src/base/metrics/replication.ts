@@ -3,21 +3,21 @@
  * and the runner summarises and stores them.
  */
 
-import type { FailureKindName } from "../failures/failure-kinds.js";
-import type { Slowdown } from "../failures/fault-injector.js";
-import type { Micros } from "../units/time.js";
-import type { CauseRow, RequestTotals } from "./causes.js";
-import type { RunState } from "./cluster-state.js";
-import type { ConditionRow } from "./conditions.js";
-import type { IsolationTables } from "./isolation.js";
-import type { OutageRow } from "./outages.js";
-import type { PendingReasons } from "./pending-reasons.js";
-import type { QueueRow } from "./queues.js";
-import type { CapacityStage, StageSpan, UserSpan } from "./recovery-breakdown.js";
-import type { RemainingCapacity } from "./remaining-capacity.js";
-import type { EndedOutage, RunbookRun } from "./runbooks.js";
-import type { Wait } from "./wait-reasons.js";
-import type { WaitHistogram } from "./waits.js";
+import type { FailureKindName } from "../failures/failure-kinds.ts";
+import type { Slowdown } from "../failures/fault-injector.ts";
+import type { Micros } from "../units/time.ts";
+import type { CauseRow, RequestTotals } from "./causes.ts";
+import type { RunState } from "./cluster-state.ts";
+import type { ConditionRow } from "./conditions.ts";
+import type { IsolationTables } from "./isolation.ts";
+import type { OutageRow } from "./outages.ts";
+import type { PendingReasons } from "./pending-reasons.ts";
+import type { QueueRow } from "./queues.ts";
+import type { CapacityStage, StageSpan, UserSpan } from "./recovery-breakdown.ts";
+import type { RemainingCapacity } from "./remaining-capacity.ts";
+import type { EndedOutage, RunbookRun } from "./runbooks.ts";
+import type { Wait } from "./wait-reasons.ts";
+import type { WaitHistogram } from "./waits.ts";
 
 /**
  * The stages between a fault and the recovery of a workload, in their usual order:

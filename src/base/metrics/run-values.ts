@@ -1,6 +1,6 @@
 /** Orders the values that one metric has in several runs. */
-import { present } from "../assert.js";
-import type { MetricValue, RunValue } from "./replication.js";
+import { present } from "../assert.ts";
+import type { MetricValue, RunValue } from "./replication.ts";
 
 /**
  * Returns a comparator that puts the worst run first. A run that ended before its value could be measured is

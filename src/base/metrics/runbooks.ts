@@ -1,8 +1,8 @@
 /** What the actors of a run did. The times are measured from the start of the run. */
 
-import { isStep } from "../step-kinds.js";
-import type { Micros } from "../units/time.js";
-import type { CauseName, ConditionRow } from "./conditions.js";
+import { isStep } from "../step-kinds.ts";
+import type { Micros } from "../units/time.ts";
+import type { CauseName, ConditionRow } from "./conditions.ts";
 
 /** One execution of an actor's steps. */
 export interface RunbookRun {

@@ -1,8 +1,8 @@
 /** The metric table's section for Scenarios. A metric covers the time after the warm-up unless it says otherwise. */
-import { definitionsBeforeFailure } from "./before-failure.js";
-import { JOB_METRICS } from "./job-metrics.js";
-import { type MetricDefinition, statistic, WAIT_SUBJECTS } from "./metric-definition.js";
-import { PACKING_METRICS } from "./packing-metrics.js";
+import { definitionsBeforeFailure } from "./before-failure.ts";
+import { JOB_METRICS } from "./job-metrics.ts";
+import { type MetricDefinition, statistic, WAIT_SUBJECTS } from "./metric-definition.ts";
+import { PACKING_METRICS } from "./packing-metrics.ts";
 
 const WHOLE_RUN_METRICS = {
   // Requests and recovery

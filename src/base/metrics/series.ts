@@ -1,7 +1,7 @@
 /** Time series on a fixed grid, with the time-weighted mean of each gauge in each interval. */
-import { assert, fail } from "../assert.js";
-import type { Micros } from "../units/time.js";
-import type { SeriesTable } from "./replication.js";
+import { assert, fail } from "../assert.ts";
+import type { Micros } from "../units/time.ts";
+import type { SeriesTable } from "./replication.ts";
 
 /**
  * Records one gauge per column, from time 0. When a gauge changes, its previous value is added to each

@@ -1,6 +1,6 @@
 /** The settings that a diagnosis can blame, and where each of them is in a manifest. */
 
-import type { CopySource } from "./damage-facts.js";
+import type { CopySource } from "./damage-facts.ts";
 
 /** What a path starts from. A `service` setting belongs to the Service, even if the cause lies with its pods. */
 type Parent = "object" | "service" | "pod" | "container";

@@ -1,7 +1,7 @@
 /** What a run observed about a bad state, as data for the diagnosis. */
-import type { Micros } from "../units/time.js";
-import type { CommitFacts, Eviction, Shortage } from "./cause-facts.js";
-import type { CauseKindName } from "./cause-kinds.js";
+import type { Micros } from "../units/time.ts";
+import type { CommitFacts, Eviction, Shortage } from "./cause-facts.ts";
+import type { CauseKindName } from "./cause-kinds.ts";
 
 /** Why containers restarted, why pods were evicted, or why they are not Ready. */
 export interface PodProblem {

@@ -1,6 +1,6 @@
 /** Why a volume of a replicated StorageClass does not work. */
-import { nameText } from "../words.js";
-import type { Cause } from "./causes.js";
+import { nameText } from "../words.ts";
+import type { Cause } from "./causes.ts";
 
 const REASONS = {
   failover: "was failing over from a lost replica",

@@ -3,13 +3,13 @@
  * that changes. It can name another waiter, whose wait at the same time explains it.
  */
 
-import type { Micros } from "../units/time.js";
-import type { CauseKindName } from "./cause-kinds.js";
-import type { ConditionRow } from "./conditions.js";
-import { NO_REASONS, type PendingReasons } from "./pending-reasons.js";
-import type { PodRejection } from "./pod-rejection.js";
-import type { PodProblem } from "./state-facts.js";
-import type { StorageFault } from "./storage-faults.js";
+import type { Micros } from "../units/time.ts";
+import type { CauseKindName } from "./cause-kinds.ts";
+import type { ConditionRow } from "./conditions.ts";
+import { NO_REASONS, type PendingReasons } from "./pending-reasons.ts";
+import type { PodRejection } from "./pod-rejection.ts";
+import type { PodProblem } from "./state-facts.ts";
+import type { StorageFault } from "./storage-faults.ts";
 
 export interface Wait {
   readonly who: Waiter;

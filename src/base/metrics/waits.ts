@@ -1,7 +1,7 @@
 /** The distribution of waits in one run, as a histogram that is small enough to keep and can be added up over runs. */
-import { METRICS } from "./metric-table.js";
-import type { MetricRef } from "./ranking.js";
-import { parseSubject } from "./subject.js";
+import { METRICS } from "./metric-table.ts";
+import type { MetricRef } from "./ranking.ts";
+import { parseSubject } from "./subject.ts";
 
 /** Whether this is the wait of a single workload, priority or queue. */
 export function isWaitOfGroup({ metric, of }: MetricRef): boolean {

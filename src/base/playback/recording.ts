@@ -6,10 +6,10 @@
  * run, rounded down to milliseconds. A recording is plain JSON.
  */
 
-import type { FailureKindName } from "../failures/failure-kinds.js";
-import type { Slowdown } from "../failures/fault-injector.js";
-import type { SchedulerReason } from "../metrics/pending-reasons.js";
-import type { TopologyTerms } from "../topology-terms.js";
+import type { FailureKindName } from "../failures/failure-kinds.ts";
+import type { Slowdown } from "../failures/fault-injector.ts";
+import type { SchedulerReason } from "../metrics/pending-reasons.ts";
+import type { TopologyTerms } from "../topology-terms.ts";
 
 /** A recording ends early once it has this many state changes. That limits it to about 20 MB. */
 export const CHANGES_MAX = 400_000;

@@ -2,7 +2,7 @@
  * Formats durations for reports and summaries. `parseDuration` reads each of them back. Files are written in
  * Go's syntax instead (see `formatDuration`).
  */
-import { DAY, HOUR, MILLISECOND, MINUTE, type Micros, SECOND } from "./time.js";
+import { DAY, HOUR, MILLISECOND, MINUTE, type Micros, SECOND } from "./time.ts";
 
 /**
  * Formats a duration as `250ms`, `1.25s`, `50s`, `5m`, `6m 27s` or `2h 05m`. It is rounded to whole seconds from 10s

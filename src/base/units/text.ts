@@ -9,7 +9,7 @@
 // page, it uses the decoders of the browser.
 import { getBOMEncoding, legacyHookDecode, TextDecoder } from "@exodus/bytes/encoding-browser.js";
 import { utf16fromStringLoose } from "@exodus/bytes/utf16.js";
-import { sumOf } from "./lists.js";
+import { sumOf } from "./lists.ts";
 
 /** Decodes a file and removes its byte order mark, which takes precedence over `encoding`. */
 export function decodeText(bytes: Uint8Array, encoding = "utf-8"): string {

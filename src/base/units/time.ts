@@ -2,7 +2,7 @@
  * Simulated time is a whole number of microseconds in a double, which is exact up to 2^53 µs (about 285
  * years).
  */
-import { unitAtStart, withDigits } from "./time-words.js";
+import { unitAtStart, withDigits } from "./time-words.ts";
 
 /** An instant or a duration of simulated time, in whole microseconds. */
 export type Micros = number;

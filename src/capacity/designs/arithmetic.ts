@@ -1,16 +1,16 @@
 /** Discards a design without a simulation. A rule belongs here only if the design's trial would fail too. */
 
-import { boundedBy } from "../../base/objective-subjects.js";
-import { SECOND } from "../../base/units/time.js";
-import { backupGapUs } from "../../cluster/applications/rules/clean-copies.js";
-import { keepsQuorum } from "../../cluster/applications/rules/quorum.js";
-import { hasOneCluster, primaryCluster } from "../../scenario/designs/arrangement.js";
-import { runbooksOf } from "../../scenario/designs/runbooks.js";
-import { isQuorum, replicasIn, type StoreChoice } from "../../scenario/designs/stores.js";
-import type { DesignBasis } from "./basis.js";
-import type { Design } from "./design.js";
-import { type Goal, isAmong, type PlaceLoss } from "./goal.js";
-import type { Bounds, DesignMiss } from "./misses.js";
+import { boundedBy } from "../../base/objective-subjects.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { backupGapUs } from "../../cluster/applications/rules/clean-copies.ts";
+import { keepsQuorum } from "../../cluster/applications/rules/quorum.ts";
+import { hasOneCluster, primaryCluster } from "../../scenario/designs/arrangement.ts";
+import { runbooksOf } from "../../scenario/designs/runbooks.ts";
+import { isQuorum, replicasIn, type StoreChoice } from "../../scenario/designs/stores.ts";
+import type { DesignBasis } from "./basis.ts";
+import type { Design } from "./design.ts";
+import { type Goal, isAmong, type PlaceLoss } from "./goal.ts";
+import type { Bounds, DesignMiss } from "./misses.ts";
 
 /** Counts the quorums and the copies that each lost centre or site leaves. */
 export function certainMisses(design: Design, basis: DesignBasis, goal: Goal, bounds: Bounds): DesignMiss[] {

@@ -1,26 +1,26 @@
 /** Reads from the user's scenario what all designs share: the centres, the pools, the stores and the times for people. */
 
-import { present } from "../../base/assert.js";
-import { type Assumption, unconditional } from "../../base/assumption.js";
-import type { InputMessage } from "../../base/problem.js";
-import { assumptionPhrases } from "../../base/released-assumptions.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import { stopOnErrors } from "../../experiments/input/bad-input.js";
-import { compileAndValidate, type OpenedScenario } from "../../experiments/input/open-scenario.js";
-import type { PriceList } from "../../kube/machines/prices.js";
-import { Problems } from "../../kube/read/problems.js";
-import { type DesignInput, designInputOf, sizesOf } from "../../scenario/designs/input.js";
-import { storesOf } from "../../scenario/designs/stores.js";
-import { ownPriceOf } from "../../scenario/procurement.js";
-import type { LayoutsInput } from "../../scenario/schema/layouts.js";
-import type { Scenario, ScenarioSpec } from "../../scenario/schema/scenario.js";
-import type { NodePoolInput } from "../../scenario/schema/topology.js";
-import { addProblem, type Place, placeBelow } from "../../scenario/shape.js";
-import { currencyOf, pricesOf } from "../machine-choice.js";
-import type { PlanOptions } from "../plan-options.js";
-import { groupOf, isControlPlanePool, type LocatedPool, poolsOf, searchPools } from "../pools.js";
-import { withScenario } from "../variant.js";
-import { checkChoices, checkScenario, checkStoreChoices } from "./input-checks.js";
+import { present } from "../../base/assert.ts";
+import { type Assumption, unconditional } from "../../base/assumption.ts";
+import type { InputMessage } from "../../base/problem.ts";
+import { assumptionPhrases } from "../../base/released-assumptions.ts";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import { stopOnErrors } from "../../experiments/input/bad-input.ts";
+import { compileAndValidate, type OpenedScenario } from "../../experiments/input/open-scenario.ts";
+import type { PriceList } from "../../kube/machines/prices.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { type DesignInput, designInputOf, sizesOf } from "../../scenario/designs/input.ts";
+import { storesOf } from "../../scenario/designs/stores.ts";
+import { ownPriceOf } from "../../scenario/procurement.ts";
+import type { LayoutsInput } from "../../scenario/schema/layouts.ts";
+import type { Scenario, ScenarioSpec } from "../../scenario/schema/scenario.ts";
+import type { NodePoolInput } from "../../scenario/schema/topology.ts";
+import { addProblem, type Place, placeBelow } from "../../scenario/shape.ts";
+import { currencyOf, pricesOf } from "../machine-choice.ts";
+import type { PlanOptions } from "../plan-options.ts";
+import { groupOf, isControlPlanePool, type LocatedPool, poolsOf, searchPools } from "../pools.ts";
+import { withScenario } from "../variant.ts";
+import { checkChoices, checkScenario, checkStoreChoices } from "./input-checks.ts";
 
 export interface DesignBasis extends DesignInput {
   readonly opened: OpenedScenario<PlanOptions>;

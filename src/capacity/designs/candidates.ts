@@ -3,21 +3,21 @@
  * stricter objective chooses among the same designs as a looser one.
  */
 
-import { boundedBy } from "../../base/objective-subjects.js";
-import { canPerform } from "../../cluster/applications/rules/recovery-steps.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import { DATA_METRICS } from "../../experiments/runner/objectives.js";
-import type { Counts } from "../../placement/pools/counts.js";
-import { hasOneCluster, inTurn, primaryCluster, recoversHome } from "../../scenario/designs/arrangement.js";
-import { effectiveReplication, replicationOf } from "../../scenario/designs/replication.js";
-import { type DesignStore, replicasIn, type StoreChoice, spreadOver } from "../../scenario/designs/stores.js";
-import { guaranteeingChoice } from "../../scenario/designs/synchronous.js";
-import { REQUEST_TIME_METRICS, WRITE_TIME_METRICS } from "../../scenario/objectives.js";
-import { LAYOUTS, type Layout, REPLICATIONS } from "../../scenario/schema/layouts.js";
-import type { DesignBasis } from "./basis.js";
-import { type Design, TODAY } from "./design.js";
-import type { Goal } from "./goal.js";
-import { liftedRules } from "./lifted-rules.js";
+import { boundedBy } from "../../base/objective-subjects.ts";
+import { canPerform } from "../../cluster/applications/rules/recovery-steps.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import { DATA_METRICS } from "../../experiments/runner/objectives.ts";
+import type { Counts } from "../../placement/pools/counts.ts";
+import { hasOneCluster, inTurn, primaryCluster, recoversHome } from "../../scenario/designs/arrangement.ts";
+import { effectiveReplication, replicationOf } from "../../scenario/designs/replication.ts";
+import { type DesignStore, replicasIn, type StoreChoice, spreadOver } from "../../scenario/designs/stores.ts";
+import { guaranteeingChoice } from "../../scenario/designs/synchronous.ts";
+import { REQUEST_TIME_METRICS, WRITE_TIME_METRICS } from "../../scenario/objectives.ts";
+import { LAYOUTS, type Layout, REPLICATIONS } from "../../scenario/schema/layouts.ts";
+import type { DesignBasis } from "./basis.ts";
+import { type Design, TODAY } from "./design.ts";
+import type { Goal } from "./goal.ts";
+import { liftedRules } from "./lifted-rules.ts";
 
 /** Why a layout has no design. */
 export type LayoutOmission =

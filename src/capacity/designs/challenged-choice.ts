@@ -1,13 +1,13 @@
 /** Finds the cheapest design that passes its trials, and also holds on the other placements of a new cluster. */
 
-import type { Risk } from "../../assessment/challenge/risks.js";
-import { decidingMisses } from "../../assessment/challenge/risks.js";
-import { choose } from "../../assessment/choice/choose.js";
-import { present } from "../../base/assert.js";
-import type { PlanRisks } from "../risks.js";
-import type { Design } from "./design.js";
-import type { DesignSearch, DesignSearchResult, RatedDesign } from "./search.js";
-import { LAST_STAGE } from "./trial-runner.js";
+import type { Risk } from "../../assessment/challenge/risks.ts";
+import { decidingMisses } from "../../assessment/challenge/risks.ts";
+import { choose } from "../../assessment/choice/choose.ts";
+import { present } from "../../base/assert.ts";
+import type { PlanRisks } from "../risks.ts";
+import type { Design } from "./design.ts";
+import type { DesignSearch, DesignSearchResult, RatedDesign } from "./search.ts";
+import { LAST_STAGE } from "./trial-runner.ts";
 
 /** Returns the risks for which a design fails. */
 export type ScreenDesign = (design: RatedDesign) => Promise<readonly Risk[]>;

@@ -1,11 +1,11 @@
 /** States what a design must achieve besides its objectives, as the `spec.requirements` of its scenario. */
-import { cachesOf } from "../../cluster/model/data.js";
-import { recoversHome } from "../../scenario/designs/arrangement.js";
-import type { ExceptionInput, RequirementsInput } from "../../scenario/schema/requirements.js";
-import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
-import { allowedPending, distinct, withExceptions } from "../plan-requirements.js";
-import type { DesignBasis } from "./basis.js";
-import { type Goal, withoutClusterName } from "./goal.js";
+import { cachesOf } from "../../cluster/model/data.ts";
+import { recoversHome } from "../../scenario/designs/arrangement.ts";
+import type { ExceptionInput, RequirementsInput } from "../../scenario/schema/requirements.ts";
+import type { ScenarioSpec } from "../../scenario/schema/scenario.ts";
+import { allowedPending, distinct, withExceptions } from "../plan-requirements.ts";
+import type { DesignBasis } from "./basis.ts";
+import { type Goal, withoutClusterName } from "./goal.ts";
 
 /** `spec` is that of the design. It still has the user's requirements, whose exceptions replace the usual ones. */
 export function withRequirements(spec: ScenarioSpec, basis: DesignBasis, goal: Goal): ScenarioSpec {

@@ -1,28 +1,28 @@
 /** Builds the scenario that a plan tries. It has the user's workload, the fields from the generator of designs, and the plan's nodes. */
 
-import { formatDuration, MINUTE } from "../../base/units/time.js";
-import type { Model } from "../../cluster/model/model.js";
-import { compileAndValidate } from "../../experiments/input/open-scenario.js";
-import { ETCD_DEFAULTS } from "../../scenario/defaults.js";
-import { hasOneCluster, isBuiltLater } from "../../scenario/designs/arrangement.js";
-import { designClusters, standbyName } from "../../scenario/designs/clusters.js";
+import { formatDuration, MINUTE } from "../../base/units/time.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { compileAndValidate } from "../../experiments/input/open-scenario.ts";
+import { ETCD_DEFAULTS } from "../../scenario/defaults.ts";
+import { hasOneCluster, isBuiltLater } from "../../scenario/designs/arrangement.ts";
+import { designClusters, standbyName } from "../../scenario/designs/clusters.ts";
 import {
   designApplications,
   designData,
   designNetwork,
   designOverrides,
-} from "../../scenario/designs/fields.js";
-import { actorsOf, runbooksOf } from "../../scenario/designs/runbooks.js";
-import { isRecoveryRunbook } from "../../scenario/designs/times.js";
-import type { ActorInput, StepInput } from "../../scenario/schema/actors.js";
-import type { Scenario, ScenarioSpec } from "../../scenario/schema/scenario.js";
-import type { LocatedPool } from "../pools.js";
-import { lossUs, withCounts, withScenario } from "../variant.js";
-import { type DesignBasis, withPools } from "./basis.js";
-import type { Design, DesignNodes } from "./design.js";
-import { withRequirements } from "./design-requirements.js";
-import { withFixes } from "./fixes.js";
-import type { Goal } from "./goal.js";
+} from "../../scenario/designs/fields.ts";
+import { actorsOf, runbooksOf } from "../../scenario/designs/runbooks.ts";
+import { isRecoveryRunbook } from "../../scenario/designs/times.ts";
+import type { ActorInput, StepInput } from "../../scenario/schema/actors.ts";
+import type { Scenario, ScenarioSpec } from "../../scenario/schema/scenario.ts";
+import type { LocatedPool } from "../pools.ts";
+import { lossUs, withCounts, withScenario } from "../variant.ts";
+import { type DesignBasis, withPools } from "./basis.ts";
+import type { Design, DesignNodes } from "./design.ts";
+import { withRequirements } from "./design-requirements.ts";
+import { withFixes } from "./fixes.ts";
+import type { Goal } from "./goal.ts";
 
 /** The scenario has no failures, and the shortest horizon, which the trials extend. */
 export function scenarioOf(design: Design, nodes: DesignNodes, basis: DesignBasis, given: Goal): Scenario {

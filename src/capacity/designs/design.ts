@@ -1,8 +1,8 @@
 /** A design of the search: an arrangement, with its fixes and its nodes. */
 
-import type { Counts } from "../../placement/pools/counts.js";
-import type { Move } from "../../remedies/fixes/change-set.js";
-import type { Arrangement } from "../../scenario/designs/arrangement.js";
+import type { Counts } from "../../placement/pools/counts.ts";
+import type { Move } from "../../remedies/fixes/change-set.ts";
+import type { Arrangement } from "../../scenario/designs/arrangement.ts";
 
 export interface Design extends Arrangement {
   /** No generated design has any. */

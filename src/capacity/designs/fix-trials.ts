@@ -1,17 +1,17 @@
 /** Tries a design with fixes, for the search for them. It repeats only the worst trials, and confirms the result like an answer. */
 
-import { type Flaw, INVALID_CANDIDATE, worstOfEach } from "../../assessment/fixes/flaws.js";
-import type { EvaluateFix, FixEvidence } from "../../assessment/fixes/trials.js";
-import { secondsUntilCapacity } from "../../assessment/judgement/required-recovery.js";
-import { SECOND } from "../../base/units/time.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import { DATA_METRICS } from "../../experiments/runner/objectives.js";
-import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
-import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
-import { type Bounds, missesIn } from "./misses.js";
-import type { DesignSearch, RatedDesign } from "./search.js";
-import type { DesignTrial } from "./trial.js";
-import type { Retrial } from "./trial-runner.js";
+import { type Flaw, INVALID_CANDIDATE, worstOfEach } from "../../assessment/fixes/flaws.ts";
+import type { EvaluateFix, FixEvidence } from "../../assessment/fixes/trials.ts";
+import { secondsUntilCapacity } from "../../assessment/judgement/required-recovery.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import { DATA_METRICS } from "../../experiments/runner/objectives.ts";
+import { isClearlyLower } from "../../experiments/statistics/clearly-better.ts";
+import type { DiagnosedNeed } from "../../remedies/fixes/fix.ts";
+import { type Bounds, missesIn } from "./misses.ts";
+import type { DesignSearch, RatedDesign } from "./search.ts";
+import type { DesignTrial } from "./trial.ts";
+import type { Retrial } from "./trial-runner.ts";
 
 export interface DesignEvidence extends FixEvidence {
   readonly assessment?: RatedDesign | undefined;

@@ -1,16 +1,16 @@
 /** Applies remedies of `--try-fixes` to the scenario of a design. They change settings that no design chooses, and no manifests. */
 
-import { type HarmToFix, needsOf } from "../../assessment/fixes/needs.js";
-import { versionResults } from "../../assessment/version-results.js";
-import type { CompactRun } from "../../base/metrics/replication.js";
-import type { ScenarioModel } from "../../cluster/model/model.js";
-import type { RunOutcome } from "../../experiments/runner/runs.js";
-import { ChangeSet, type Move } from "../../remedies/fixes/change-set.js";
-import { EditedFiles } from "../../remedies/fixes/files.js";
-import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
-import type { FixName } from "../../remedies/list/remedy.js";
-import type { Scenario } from "../../scenario/schema/scenario.js";
-import type { DesignBasis } from "./basis.js";
+import { type HarmToFix, needsOf } from "../../assessment/fixes/needs.ts";
+import { versionResults } from "../../assessment/version-results.ts";
+import type { CompactRun } from "../../base/metrics/replication.ts";
+import type { ScenarioModel } from "../../cluster/model/model.ts";
+import type { RunOutcome } from "../../experiments/runner/runs.ts";
+import { ChangeSet, type Move } from "../../remedies/fixes/change-set.ts";
+import { EditedFiles } from "../../remedies/fixes/files.ts";
+import type { DiagnosedNeed } from "../../remedies/fixes/fix.ts";
+import type { FixName } from "../../remedies/list/remedy.ts";
+import type { Scenario } from "../../scenario/schema/scenario.ts";
+import type { DesignBasis } from "./basis.ts";
 
 const DESIGN_FIXES: readonly FixName[] = [
   "shorterTtl",

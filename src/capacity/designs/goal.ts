@@ -4,23 +4,23 @@ import {
   type FailureClass,
   type FailureSelector,
   selects,
-} from "../../base/failures/failure-selectors.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
-import { METRICS } from "../../base/metrics/metric-table.js";
-import { placeText, termFor } from "../../base/topology-terms.js";
-import type { Model } from "../../cluster/model/model.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import { DATA_METRICS } from "../../experiments/runner/objectives.js";
-import { withStoreName } from "../../scenario/compile/checks.js";
-import type { DesignGoal } from "../../scenario/designs/arrangement.js";
-import { classifyFailure } from "../../scenario/failure-classes.js";
-import { compileObjectives, isOnLatency, type Objective, selectorsOf } from "../../scenario/objectives.js";
-import { fractionOf } from "../../scenario/scalars.js";
-import type { ExceptionInput } from "../../scenario/schema/requirements.js";
-import type { ObjectiveInput } from "../../scenario/schema/scenario.js";
-import { distinct } from "../plan-requirements.js";
-import { withoutFailureNames } from "../variant.js";
-import type { DesignBasis } from "./basis.js";
+} from "../../base/failures/failure-selectors.ts";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import { METRICS } from "../../base/metrics/metric-table.ts";
+import { placeText, termFor } from "../../base/topology-terms.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import { DATA_METRICS } from "../../experiments/runner/objectives.ts";
+import { withStoreName } from "../../scenario/compile/checks.ts";
+import type { DesignGoal } from "../../scenario/designs/arrangement.ts";
+import { classifyFailure } from "../../scenario/failure-classes.ts";
+import { compileObjectives, isOnLatency, type Objective, selectorsOf } from "../../scenario/objectives.ts";
+import { fractionOf } from "../../scenario/scalars.ts";
+import type { ExceptionInput } from "../../scenario/schema/requirements.ts";
+import type { ObjectiveInput } from "../../scenario/schema/scenario.ts";
+import { distinct } from "../plan-requirements.ts";
+import { withoutFailureNames } from "../variant.ts";
+import type { DesignBasis } from "./basis.ts";
 
 export type Selector = Exclude<FailureSelector, { name: string } | { cluster: string } | "anyDrain">;
 

@@ -1,17 +1,17 @@
 /** Tries the known fixes on a design, before the plan says that no design reaches a bound. */
-import { searchFixes } from "../../assessment/fixes/search.js";
-import { present } from "../../base/assert.js";
-import { DATA_METRICS } from "../../experiments/runner/objectives.js";
-import { WORST_RTO_RESOLUTION_SECONDS } from "../../experiments/statistics/clearly-better.js";
-import type { Change } from "../../remedies/fixes/fix.js";
-import type { Objective } from "../../scenario/objectives.js";
-import type { DesignBasis } from "./basis.js";
-import { scenarioOf } from "./design-scenario.js";
-import { type Aims, designTrials } from "./fix-trials.js";
-import { withFixes } from "./fixes.js";
-import { type DesignMiss, isMissed, missesIn, shortFailures, valuesOf } from "./misses.js";
-import type { DesignSearch, RatedDesign } from "./search.js";
-import { COMPARED_STAGE, type TradeOff, tightened, unbounded, worstValue } from "./trade-offs.js";
+import { searchFixes } from "../../assessment/fixes/search.ts";
+import { present } from "../../base/assert.ts";
+import { DATA_METRICS } from "../../experiments/runner/objectives.ts";
+import { WORST_RTO_RESOLUTION_SECONDS } from "../../experiments/statistics/clearly-better.ts";
+import type { Change } from "../../remedies/fixes/fix.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import type { DesignBasis } from "./basis.ts";
+import { scenarioOf } from "./design-scenario.ts";
+import { type Aims, designTrials } from "./fix-trials.ts";
+import { withFixes } from "./fixes.ts";
+import { type DesignMiss, isMissed, missesIn, shortFailures, valuesOf } from "./misses.ts";
+import type { DesignSearch, RatedDesign } from "./search.ts";
+import { COMPARED_STAGE, type TradeOff, tightened, unbounded, worstValue } from "./trade-offs.ts";
 
 export interface DesignImprovement {
   /** The design without fixes. */

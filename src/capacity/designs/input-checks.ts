@@ -1,14 +1,14 @@
 /** Refuses a scenario from which `plan --layouts` cannot make designs without dropping a part of it. */
 
-import { termFor } from "../../base/topology-terms.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { Problems } from "../../kube/read/problems.js";
-import type { DesignStore } from "../../scenario/designs/stores.js";
-import { keysGiven } from "../../scenario/fields.js";
-import type { LayoutsInput } from "../../scenario/schema/layouts.js";
-import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
-import { addProblem, addUnknown, type Place } from "../../scenario/shape.js";
+import { termFor } from "../../base/topology-terms.ts";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import type { DesignStore } from "../../scenario/designs/stores.ts";
+import { keysGiven } from "../../scenario/fields.ts";
+import type { LayoutsInput } from "../../scenario/schema/layouts.ts";
+import type { ScenarioSpec } from "../../scenario/schema/scenario.ts";
+import { addProblem, addUnknown, type Place } from "../../scenario/shape.ts";
 
 /** The number of designs and the time to size each of them grow quickly with the centres. */
 const CENTRES_MAX = 6;

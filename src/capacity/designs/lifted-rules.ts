@@ -1,14 +1,14 @@
 /** Finds the required placement rules of a store that a design cannot keep. Its own rules on zones replace them. */
-import { clustersOf } from "../../cluster/model/clusters.js";
-import type { PodSpec } from "../../kube/api/pods.js";
-import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { compileExpression } from "../../policies/framework/node-selector.js";
-import { hasOneCluster } from "../../scenario/designs/arrangement.js";
-import { acrossClustersOf } from "../../scenario/designs/replication.js";
-import type { StoreChoice } from "../../scenario/designs/stores.js";
-import { LABEL_REGION, LABEL_ZONE } from "../../topology/topology.js";
-import type { DesignBasis } from "./basis.js";
-import type { Design } from "./design.js";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { compileExpression } from "../../policies/framework/node-selector.ts";
+import { hasOneCluster } from "../../scenario/designs/arrangement.ts";
+import { acrossClustersOf } from "../../scenario/designs/replication.ts";
+import type { StoreChoice } from "../../scenario/designs/stores.ts";
+import { LABEL_REGION, LABEL_ZONE } from "../../topology/topology.ts";
+import type { DesignBasis } from "./basis.ts";
+import type { Design } from "./design.ts";
 
 export interface LiftedRules {
   /** The centres that get a replica, although today's node affinity or node selector excludes them. */

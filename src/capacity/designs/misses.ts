@@ -1,17 +1,17 @@
 /** States what the trials of a design have missed in the terms of the search. assessment/plan/design-trial.ts judges them. */
 
-import type { Risk } from "../../assessment/challenge/risks.js";
-import { isOutage, type JudgedHarm } from "../../assessment/judgement/harms.js";
-import { secondsUntilCapacity } from "../../assessment/judgement/required-recovery.js";
-import { missedVerdictsOf, unmetHarmsOf, verdictsOf } from "../../assessment/plan/design-trial.js";
-import { DATA_METRICS, isUntested, type Verdict } from "../../experiments/runner/objectives.js";
-import type { LastingOutage } from "../../outages/survivals.js";
-import type { PendingPod } from "../../placement/pools/pending-pods.js";
-import type { FitResult } from "../../placement/pools/plan-cluster.js";
-import { isOnLatency, type Objective } from "../../scenario/objectives.js";
-import type { Goal } from "./goal.js";
-import type { SizingObstacle } from "./sizes.js";
-import type { DesignTrial } from "./trial.js";
+import type { Risk } from "../../assessment/challenge/risks.ts";
+import { isOutage, type JudgedHarm } from "../../assessment/judgement/harms.ts";
+import { secondsUntilCapacity } from "../../assessment/judgement/required-recovery.ts";
+import { missedVerdictsOf, unmetHarmsOf, verdictsOf } from "../../assessment/plan/design-trial.ts";
+import { DATA_METRICS, isUntested, type Verdict } from "../../experiments/runner/objectives.ts";
+import type { LastingOutage } from "../../outages/survivals.ts";
+import type { PendingPod } from "../../placement/pools/pending-pods.ts";
+import type { FitResult } from "../../placement/pools/plan-cluster.ts";
+import { isOnLatency, type Objective } from "../../scenario/objectives.ts";
+import type { Goal } from "./goal.ts";
+import type { SizingObstacle } from "./sizes.ts";
+import type { DesignTrial } from "./trial.ts";
 
 /** `objective` is an index into the goal's objectives. A `value` of null means no recovery, or no copy of the data. */
 export type DesignMiss = { readonly failure?: string } & (

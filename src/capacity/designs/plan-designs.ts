@@ -1,35 +1,35 @@
 /** The entry point of `seatrial plan --layouts`, which finds the cheapest design that meets a scenario's objectives. */
 
-import { omissionOfPlan } from "../../assessment/challenge/left-out.js";
-import type { Reason } from "../../assessment/judgement/reasons.js";
-import { reasonsAgainstDesign, unmetHarmsOf } from "../../assessment/plan/design-trial.js";
-import { present } from "../../base/assert.js";
-import type { Model } from "../../cluster/model/model.js";
-import { BadInput, formatMessage } from "../../experiments/input/bad-input.js";
-import { compileAndValidate, openScenario } from "../../experiments/input/open-scenario.js";
-import type { ResultsFolder } from "../../experiments/results/results-folder.js";
-import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
-import { chooseByCriteria } from "../../experiments/statistics/choice.js";
-import { recoversHome } from "../../scenario/designs/arrangement.js";
-import { compileObjectives, type Objective } from "../../scenario/objectives.js";
-import { LAYOUTS } from "../../scenario/schema/layouts.js";
-import type { ExceptionInput } from "../../scenario/schema/requirements.js";
-import type { ObjectiveInput } from "../../scenario/schema/scenario.js";
-import { PLAN_FILES, type PlanFolder, withPlanFolder } from "../plan-folder.js";
-import { flagOf, type PlanHooks, type PlanOptions, PlanStopped, SEARCH_OPTIONS } from "../plan-options.js";
-import { challengePlanned, type PlanRisks, refutingRisks } from "../risks.js";
-import { atPeakTraffic } from "../variant.js";
-import { basisOf, type DesignBasis } from "./basis.js";
-import type { LayoutOmission } from "./candidates.js";
-import { challenged, challengedChoice, type ScreenDesign } from "./challenged-choice.js";
-import type { Design } from "./design.js";
-import { modelOfDesign, scenarioOf } from "./design-scenario.js";
-import { type Goal, goalOf, objectivesOf, statedCapacity } from "./goal.js";
-import { type DesignImprovement, improvedAnswer, improvedNearest } from "./improvement.js";
-import { isMissed, missedObjectives } from "./misses.js";
-import { type PlannedDesign, plannedDesign } from "./planned-design.js";
-import { DesignSearch, type RatedDesign } from "./search.js";
-import { Sizer } from "./sizes.js";
+import { omissionOfPlan } from "../../assessment/challenge/left-out.ts";
+import type { Reason } from "../../assessment/judgement/reasons.ts";
+import { reasonsAgainstDesign, unmetHarmsOf } from "../../assessment/plan/design-trial.ts";
+import { present } from "../../base/assert.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { BadInput, formatMessage } from "../../experiments/input/bad-input.ts";
+import { compileAndValidate, openScenario } from "../../experiments/input/open-scenario.ts";
+import type { ResultsFolder } from "../../experiments/results/results-folder.ts";
+import { keepingWorkers } from "../../experiments/runner/idle-workers.ts";
+import { chooseByCriteria } from "../../experiments/statistics/choice.ts";
+import { recoversHome } from "../../scenario/designs/arrangement.ts";
+import { compileObjectives, type Objective } from "../../scenario/objectives.ts";
+import { LAYOUTS } from "../../scenario/schema/layouts.ts";
+import type { ExceptionInput } from "../../scenario/schema/requirements.ts";
+import type { ObjectiveInput } from "../../scenario/schema/scenario.ts";
+import { PLAN_FILES, type PlanFolder, withPlanFolder } from "../plan-folder.ts";
+import { flagOf, type PlanHooks, type PlanOptions, PlanStopped, SEARCH_OPTIONS } from "../plan-options.ts";
+import { challengePlanned, type PlanRisks, refutingRisks } from "../risks.ts";
+import { atPeakTraffic } from "../variant.ts";
+import { basisOf, type DesignBasis } from "./basis.ts";
+import type { LayoutOmission } from "./candidates.ts";
+import { challenged, challengedChoice, type ScreenDesign } from "./challenged-choice.ts";
+import type { Design } from "./design.ts";
+import { modelOfDesign, scenarioOf } from "./design-scenario.ts";
+import { type Goal, goalOf, objectivesOf, statedCapacity } from "./goal.ts";
+import { type DesignImprovement, improvedAnswer, improvedNearest } from "./improvement.ts";
+import { isMissed, missedObjectives } from "./misses.ts";
+import { type PlannedDesign, plannedDesign } from "./planned-design.ts";
+import { DesignSearch, type RatedDesign } from "./search.ts";
+import { Sizer } from "./sizes.ts";
 import {
   COMPARED_STAGE,
   type Conflicting,
@@ -38,8 +38,8 @@ import {
   hasSameFailures,
   type TradeOff,
   tradeOffsOf,
-} from "./trade-offs.js";
-import { STAGES, type StoredTrial, TrialRunner } from "./trial-runner.js";
+} from "./trade-offs.ts";
+import { STAGES, type StoredTrial, TrialRunner } from "./trial-runner.ts";
 
 export interface DesignPlan {
   readonly basis: DesignBasis;

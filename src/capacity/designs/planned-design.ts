@@ -1,22 +1,22 @@
 /** Makes the `planned.yaml` of a design, which has the failures that it was tried under. */
 
 import { join, resolve } from "node:path";
-import { commandLine } from "../../base/command-line.js";
-import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
-import { formatDuration } from "../../base/units/time.js";
-import type { ScenarioModel } from "../../cluster/model/model.js";
-import { withUnwritten } from "../../experiments/input/files.js";
-import { compileAndValidate, openScenario } from "../../experiments/input/open-scenario.js";
-import { scenarioText } from "../../experiments/input/scenario-file.js";
-import { settlingUs } from "../../outages/settling.js";
-import { classifyFailure } from "../../scenario/failure-classes.js";
-import type { Scenario } from "../../scenario/schema/scenario.js";
-import { PLAN_FILES } from "../plan-folder.js";
-import { withPlannedObjectives } from "../planned-objectives.js";
-import type { RunnableText } from "../risks.js";
-import { failuresOf, lossUs, withScenario } from "../variant.js";
-import type { DesignBasis } from "./basis.js";
-import { type Goal, type Selector, standardClasses } from "./goal.js";
+import { commandLine } from "../../base/command-line.ts";
+import type { ClassifiedFailure } from "../../base/failures/failure-selectors.ts";
+import { formatDuration } from "../../base/units/time.ts";
+import type { ScenarioModel } from "../../cluster/model/model.ts";
+import { withUnwritten } from "../../experiments/input/files.ts";
+import { compileAndValidate, openScenario } from "../../experiments/input/open-scenario.ts";
+import { scenarioText } from "../../experiments/input/scenario-file.ts";
+import { settlingUs } from "../../outages/settling.ts";
+import { classifyFailure } from "../../scenario/failure-classes.ts";
+import type { Scenario } from "../../scenario/schema/scenario.ts";
+import { PLAN_FILES } from "../plan-folder.ts";
+import { withPlannedObjectives } from "../planned-objectives.ts";
+import type { RunnableText } from "../risks.ts";
+import { failuresOf, lossUs, withScenario } from "../variant.ts";
+import type { DesignBasis } from "./basis.ts";
+import { type Goal, type Selector, standardClasses } from "./goal.ts";
 
 export interface PlannedDesign extends RunnableText {
   readonly command: string;

@@ -1,6 +1,6 @@
 /** Remembers which failures have rejected designs, because a similar design is likely to fail in the same way. */
-import type { Design } from "./design.js";
-import type { TrialCase, TrialStage } from "./trial-runner.js";
+import type { Design } from "./design.ts";
+import type { TrialCase, TrialStage } from "./trial-runner.ts";
 
 interface DesignRejection {
   readonly choices: readonly string[];

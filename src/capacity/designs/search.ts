@@ -12,21 +12,21 @@
  * may end differently.
  */
 
-import type { Risk } from "../../assessment/challenge/risks.js";
-import { assert, present } from "../../base/assert.js";
-import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
-import { sumOf } from "../../base/units/lists.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import { controlPlanePricePerHour, externalPricePerHour } from "../../cluster/model/prices.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import type { Scenario } from "../../scenario/schema/scenario.js";
-import { currentCounts } from "../pools.js";
-import { certainMisses } from "./arithmetic.js";
-import type { DesignBasis } from "./basis.js";
-import { candidatesOf, type LayoutOmission } from "./candidates.js";
-import { type Design, type DesignNodes, TODAY } from "./design.js";
-import { controlPlanes, scenarioOf } from "./design-scenario.js";
-import type { Goal } from "./goal.js";
+import type { Risk } from "../../assessment/challenge/risks.ts";
+import { assert, present } from "../../base/assert.ts";
+import type { ClassifiedFailure } from "../../base/failures/failure-selectors.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import { controlPlanePricePerHour, externalPricePerHour } from "../../cluster/model/prices.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import type { Scenario } from "../../scenario/schema/scenario.ts";
+import { currentCounts } from "../pools.ts";
+import { certainMisses } from "./arithmetic.ts";
+import type { DesignBasis } from "./basis.ts";
+import { candidatesOf, type LayoutOmission } from "./candidates.ts";
+import { type Design, type DesignNodes, TODAY } from "./design.ts";
+import { controlPlanes, scenarioOf } from "./design-scenario.ts";
+import type { Goal } from "./goal.ts";
 import {
   type Bounds,
   type DesignMiss,
@@ -34,10 +34,10 @@ import {
   missesIn,
   shortFailures,
   unmeasured,
-} from "./misses.js";
-import { DesignRejections } from "./rejections.js";
-import type { Sizer } from "./sizes.js";
-import type { DesignTrial } from "./trial.js";
+} from "./misses.ts";
+import { DesignRejections } from "./rejections.ts";
+import type { Sizer } from "./sizes.ts";
+import type { DesignTrial } from "./trial.ts";
 import {
   LAST_STAGE,
   type Retrial,
@@ -45,7 +45,7 @@ import {
   type TrialCase,
   type TrialRunner,
   type TrialStage,
-} from "./trial-runner.js";
+} from "./trial-runner.ts";
 
 /** What is known about a design. */
 export interface RatedDesign {

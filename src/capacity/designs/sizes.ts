@@ -4,27 +4,27 @@
  * on the same pools share one search.
  */
 
-import { SURVIVALS, type Survival } from "../../outages/survivals.js";
-import { type Counts, centreOfPool } from "../../placement/pools/counts.js";
-import type { FitResult } from "../../placement/pools/plan-cluster.js";
-import { hasOneCluster, isBuiltLater, recoversHome } from "../../scenario/designs/arrangement.js";
-import { scaleSteps } from "../../scenario/designs/clusters.js";
-import { applicationsToPlace } from "../../scenario/designs/fields.js";
-import { fractionOf } from "../../scenario/scalars.js";
-import type { Scenario } from "../../scenario/schema/scenario.js";
-import { Planner } from "../plan.js";
-import { groupOf } from "../pools.js";
-import { withMoreNodes } from "../proof.js";
-import { type LinearSolution, solve } from "../search/solver.js";
-import { balanced, costOf, countsOf, isMet, pointOf } from "../search/space.js";
-import { setUpPlan } from "../setup.js";
-import { withScenario } from "../variant.js";
-import type { DesignBasis } from "./basis.js";
-import { type Design, type DesignNodes, TODAY } from "./design.js";
-import { standbyClusters } from "./design-requirements.js";
-import { poolsOfDesign, scenarioOf } from "./design-scenario.js";
-import type { Goal } from "./goal.js";
-import type { DesignTrial } from "./trial.js";
+import { SURVIVALS, type Survival } from "../../outages/survivals.ts";
+import { type Counts, centreOfPool } from "../../placement/pools/counts.ts";
+import type { FitResult } from "../../placement/pools/plan-cluster.ts";
+import { hasOneCluster, isBuiltLater, recoversHome } from "../../scenario/designs/arrangement.ts";
+import { scaleSteps } from "../../scenario/designs/clusters.ts";
+import { applicationsToPlace } from "../../scenario/designs/fields.ts";
+import { fractionOf } from "../../scenario/scalars.ts";
+import type { Scenario } from "../../scenario/schema/scenario.ts";
+import { Planner } from "../plan.ts";
+import { groupOf } from "../pools.ts";
+import { withMoreNodes } from "../proof.ts";
+import { type LinearSolution, solve } from "../search/solver.ts";
+import { balanced, costOf, countsOf, isMet, pointOf } from "../search/space.ts";
+import { setUpPlan } from "../setup.ts";
+import { withScenario } from "../variant.ts";
+import type { DesignBasis } from "./basis.ts";
+import { type Design, type DesignNodes, TODAY } from "./design.ts";
+import { standbyClusters } from "./design-requirements.ts";
+import { poolsOfDesign, scenarioOf } from "./design-scenario.ts";
+import type { Goal } from "./goal.ts";
+import type { DesignTrial } from "./trial.ts";
 
 /** Why no nodes are enough: what the requirements show, or else how the largest counts fail. */
 export type SizingObstacle = string | FitResult;

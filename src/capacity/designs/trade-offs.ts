@@ -1,9 +1,9 @@
 /** Repeats the search with other bounds: for the price of a looser or stricter objective, and to find those that conflict. */
-import type { Objective } from "../../scenario/objectives.js";
-import type { Goal } from "./goal.js";
-import { type Bounds, isMissed, valuesOf } from "./misses.js";
-import type { DesignSearch, RatedDesign } from "./search.js";
-import type { TrialStage } from "./trial-runner.js";
+import type { Objective } from "../../scenario/objectives.ts";
+import type { Goal } from "./goal.ts";
+import { type Bounds, isMissed, valuesOf } from "./misses.ts";
+import type { DesignSearch, RatedDesign } from "./search.ts";
+import type { TrialStage } from "./trial-runner.ts";
 
 export interface TradeOff {
   /** What the chosen design reaches in its worst trial. It is undefined if no failure affects the subject. */

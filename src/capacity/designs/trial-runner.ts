@@ -4,32 +4,32 @@
  * it also answers questions about other bounds.
  */
 
-import { assess } from "../../assessment/assess.js";
-import { type RunsToSimulate, wholeRun } from "../../assessment/own-runs.js";
-import { DESIGN_TRIAL } from "../../assessment/released-reasons.js";
-import { present } from "../../base/assert.js";
-import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
-import type { Replication } from "../../base/metrics/replication.js";
-import { type Former, withCurrentNames, withFormerNames } from "../../base/translation.js";
-import { sumOf } from "../../base/units/lists.js";
-import type { ScenarioModel } from "../../cluster/model/model.js";
-import { lostCentresOf } from "../../cluster/model/requirements.js";
-import { entityNumber } from "../../engine/random.js";
-import { concurrently } from "../../experiments/runner/concurrency.js";
-import { scenarioOutcome } from "../../experiments/runner/experiment.js";
-import type { Journal } from "../../experiments/runner/runner.js";
-import type { RunOutcome } from "../../experiments/runner/runs.js";
-import { type EndedRun, heldRun, planRuns, type RunIndex } from "../../experiments/runner/runs.js";
-import { compileWithFailures } from "../../outages/compile-failures.js";
-import { classifyFailure } from "../../scenario/failure-classes.js";
-import type { Scenario } from "../../scenario/schema/scenario.js";
-import { isAborted, measuresResponseTimes, type PlanHooks, PlanStopped, poolOf } from "../plan-options.js";
-import { withScenario } from "../variant.js";
-import type { DesignBasis } from "./basis.js";
-import { needsIn } from "./fixes.js";
-import { type Goal, isAmong } from "./goal.js";
-import { compileAsWritten, roundsOf, usesEachFailure } from "./planned-design.js";
-import { type DesignTrial, NO_FAILURE, trialOf } from "./trial.js";
+import { assess } from "../../assessment/assess.ts";
+import { type RunsToSimulate, wholeRun } from "../../assessment/own-runs.ts";
+import { DESIGN_TRIAL } from "../../assessment/released-reasons.ts";
+import { present } from "../../base/assert.ts";
+import type { ClassifiedFailure } from "../../base/failures/failure-selectors.ts";
+import type { Replication } from "../../base/metrics/replication.ts";
+import { type Former, withCurrentNames, withFormerNames } from "../../base/translation.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import type { ScenarioModel } from "../../cluster/model/model.ts";
+import { lostCentresOf } from "../../cluster/model/requirements.ts";
+import { entityNumber } from "../../engine/random.ts";
+import { concurrently } from "../../experiments/runner/concurrency.ts";
+import { scenarioOutcome } from "../../experiments/runner/experiment.ts";
+import type { Journal } from "../../experiments/runner/runner.ts";
+import type { RunOutcome } from "../../experiments/runner/runs.ts";
+import { type EndedRun, heldRun, planRuns, type RunIndex } from "../../experiments/runner/runs.ts";
+import { compileWithFailures } from "../../outages/compile-failures.ts";
+import { classifyFailure } from "../../scenario/failure-classes.ts";
+import type { Scenario } from "../../scenario/schema/scenario.ts";
+import { isAborted, measuresResponseTimes, type PlanHooks, PlanStopped, poolOf } from "../plan-options.ts";
+import { withScenario } from "../variant.ts";
+import type { DesignBasis } from "./basis.ts";
+import { needsIn } from "./fixes.ts";
+import { type Goal, isAmong } from "./goal.ts";
+import { compileAsWritten, roundsOf, usesEachFailure } from "./planned-design.ts";
+import { type DesignTrial, NO_FAILURE, trialOf } from "./trial.ts";
 
 /** The journal has the trials in their released form. */
 export type StoredTrial = Former<DesignTrial, typeof DESIGN_TRIAL>;

@@ -1,22 +1,22 @@
 /** Reduces the runs of a design under one failure to what its assessment needs. */
 
-import type { Assessment } from "../../assessment/assessment.js";
-import { unmodelledReasons } from "../../assessment/judgement/judge-scenario.js";
-import { type MeasuredDesign, unmetHarmsOf } from "../../assessment/plan/design-trial.js";
-import { present } from "../../base/assert.js";
-import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
-import type { Replication } from "../../base/metrics/replication.js";
-import { qualifiedName } from "../../base/metrics/subject.js";
-import { MINUTE } from "../../base/units/time.js";
-import { cachesOf } from "../../cluster/model/data.js";
-import { lostCentresOf } from "../../cluster/model/requirements.js";
-import { finalFraction } from "../../outages/timeline.js";
-import type { FailureOutcome } from "../../outages/types.js";
-import type { PendingPod } from "../../placement/pools/pending-pods.js";
-import { classifyFailure } from "../../scenario/failure-classes.js";
-import { missingPods } from "../findings.js";
-import type { DesignBasis } from "./basis.js";
-import type { Goal } from "./goal.js";
+import type { Assessment } from "../../assessment/assessment.ts";
+import { unmodelledReasons } from "../../assessment/judgement/judge-scenario.ts";
+import { type MeasuredDesign, unmetHarmsOf } from "../../assessment/plan/design-trial.ts";
+import { present } from "../../base/assert.ts";
+import type { ClassifiedFailure } from "../../base/failures/failure-selectors.ts";
+import type { Replication } from "../../base/metrics/replication.ts";
+import { qualifiedName } from "../../base/metrics/subject.ts";
+import { MINUTE } from "../../base/units/time.ts";
+import { cachesOf } from "../../cluster/model/data.ts";
+import { lostCentresOf } from "../../cluster/model/requirements.ts";
+import { finalFraction } from "../../outages/timeline.ts";
+import type { FailureOutcome } from "../../outages/types.ts";
+import type { PendingPod } from "../../placement/pools/pending-pods.ts";
+import { classifyFailure } from "../../scenario/failure-classes.ts";
+import { missingPods } from "../findings.ts";
+import type { DesignBasis } from "./basis.ts";
+import type { Goal } from "./goal.ts";
 
 /** The runs of one failure. It is plain data, because the journal stores it. */
 export interface DesignTrial extends MeasuredDesign {

@@ -1,9 +1,9 @@
 /** Finds the months that can have a bottleneck, although another month requests more in total. */
-import { sumOf } from "../../base/units/lists.js";
-import type { Model } from "../../cluster/model/model.js";
-import { runningRequestCores } from "../../cluster/model/pod-resources.js";
-import { requestRates } from "../../cluster/model/request-rates.js";
-import type { Timeline } from "./timeline.js";
+import { sumOf } from "../../base/units/lists.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { runningRequestCores } from "../../cluster/model/pod-resources.ts";
+import { requestRates } from "../../cluster/model/request-rates.ts";
+import type { Timeline } from "./timeline.ts";
 
 /** Loads that differ by less than this fraction differ only by rounding. */
 const TOLERANCE = 1e-4;

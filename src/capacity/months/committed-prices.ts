@@ -1,11 +1,11 @@
 /** Looks up the offer of a commitment in the column of the price file that `commitment.column` names. */
-import { BadInput, type Warn } from "../../experiments/input/bad-input.js";
-import { readPriceFile } from "../../experiments/input/price-file.js";
-import { commonCurrency } from "../../kube/machines/currencies.js";
-import { type PriceList, priceOf } from "../../kube/machines/prices.js";
-import { priceFileOf } from "../machine-choice.js";
-import { type PlanPool, poolsOf } from "../pools.js";
-import type { PlanSetup } from "../setup.js";
+import { BadInput, type Warn } from "../../experiments/input/bad-input.ts";
+import { readPriceFile } from "../../experiments/input/price-file.ts";
+import { commonCurrency } from "../../kube/machines/currencies.ts";
+import { type PriceList, priceOf } from "../../kube/machines/prices.ts";
+import { priceFileOf } from "../machine-choice.ts";
+import { type PlanPool, poolsOf } from "../pools.ts";
+import type { PlanSetup } from "../setup.ts";
 
 /** Returns the hourly price, or undefined if the pool's machine type has none. */
 export type CommittedPrices = (pool: PlanPool, column: string) => number | undefined;

@@ -5,29 +5,29 @@
  * its fewest replicas in it.
  */
 
-import { calleeOutagesField } from "../../assessment/judgement/long-outages.js";
-import type { Reason } from "../../assessment/judgement/reasons.js";
-import type { SetAside } from "../../assessment/plan/loss.js";
-import { distinctWarnings } from "../../assessment/plan/reasons.js";
-import { assert, present } from "../../base/assert.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { KnownOutage } from "../../outages/survivals.js";
-import type { CalleeOutage } from "../../outages/types.js";
-import type { Counts } from "../../placement/pools/counts.js";
-import type { FitResult } from "../../placement/pools/plan-cluster.js";
-import type { SimulatorSetup } from "../loss-simulator.js";
-import { Planner } from "../plan.js";
-import { distinct, type Excused } from "../plan-requirements.js";
-import { refuterOf } from "../pool-risks.js";
-import { prove, shortfallOf } from "../proof.js";
-import type { ReplicasByWorkload } from "../scaling.js";
-import { setAsideFields } from "../set-aside.js";
-import type { PlanSetup } from "../setup.js";
-import { Verifier } from "../verifier.js";
-import { withBusiestMonths } from "./busiest-months.js";
-import { challengeContextIn, extremeMonths, shrunkText } from "./month-risks.js";
-import { peakMonth } from "./resources.js";
-import { type Confirm, cheapestFrom, follow, type MonthStep, type Months, poolsFrom } from "./schedule.js";
+import { calleeOutagesField } from "../../assessment/judgement/long-outages.ts";
+import type { Reason } from "../../assessment/judgement/reasons.ts";
+import type { SetAside } from "../../assessment/plan/loss.ts";
+import { distinctWarnings } from "../../assessment/plan/reasons.ts";
+import { assert, present } from "../../base/assert.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { KnownOutage } from "../../outages/survivals.ts";
+import type { CalleeOutage } from "../../outages/types.ts";
+import type { Counts } from "../../placement/pools/counts.ts";
+import type { FitResult } from "../../placement/pools/plan-cluster.ts";
+import type { SimulatorSetup } from "../loss-simulator.ts";
+import { Planner } from "../plan.ts";
+import { distinct, type Excused } from "../plan-requirements.ts";
+import { refuterOf } from "../pool-risks.ts";
+import { prove, shortfallOf } from "../proof.ts";
+import type { ReplicasByWorkload } from "../scaling.ts";
+import { setAsideFields } from "../set-aside.ts";
+import type { PlanSetup } from "../setup.ts";
+import { Verifier } from "../verifier.ts";
+import { withBusiestMonths } from "./busiest-months.ts";
+import { challengeContextIn, extremeMonths, shrunkText } from "./month-risks.ts";
+import { peakMonth } from "./resources.ts";
+import { type Confirm, cheapestFrom, follow, type MonthStep, type Months, poolsFrom } from "./schedule.ts";
 
 export interface MonthConfirmation {
   readonly steps: readonly MonthStep[];

@@ -2,10 +2,10 @@
  * Prices a schedule. An owned machine costs its price in every month of its life, which spreads its purchase over that
  * time. A rented one costs its price while it is there, unless a commitment pays for it.
  */
-import type { Counts } from "../../placement/pools/counts.js";
-import { costOf, EPSILON, pointOf } from "../search/space.js";
-import { continued } from "./outlook.js";
-import type { SupplyPool } from "./procurement.js";
+import type { Counts } from "../../placement/pools/counts.ts";
+import { costOf, EPSILON, pointOf } from "../search/space.ts";
+import { continued } from "./outlook.ts";
+import type { SupplyPool } from "./procurement.ts";
 
 /** One term of a commitment. It covers one kind of node in all zones of its `site`, or else of all sites. */
 export interface Term {

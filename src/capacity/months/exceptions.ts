@@ -1,14 +1,14 @@
 /** Describes a projection, with the workloads that do not simply get more pods, so that the plan can say so. */
-import { qualifiedName } from "../../base/metrics/subject.js";
-import type { Model } from "../../cluster/model/model.js";
-import { withinQuotas } from "../../kube/rules/admission.js";
-import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
-import { isWorkload, scaleTargetOf, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.js";
-import { isDaemonPod } from "../../placement/nodes.js";
-import type { PlanOptions } from "../plan-options.js";
-import { SYSTEM_NAMESPACE, scalingsOf } from "../scaling.js";
-import { ALL, factorsFor, type Projection } from "./projection.js";
-import type { Timeline } from "./timeline.js";
+import { qualifiedName } from "../../base/metrics/subject.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { withinQuotas } from "../../kube/rules/admission.ts";
+import { controllerOf } from "../../kube/rules/snapshot/controllers.ts";
+import { isWorkload, scaleTargetOf, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.ts";
+import { isDaemonPod } from "../../placement/nodes.ts";
+import type { PlanOptions } from "../plan-options.ts";
+import { SYSTEM_NAMESPACE, scalingsOf } from "../scaling.ts";
+import { ALL, factorsFor, type Projection } from "./projection.ts";
+import type { Timeline } from "./timeline.ts";
 
 export interface ProjectionReport {
   readonly rate: number | undefined;

@@ -1,6 +1,6 @@
 /** Decides whether a forecast's column with a name such as `Orders` is the load of all workloads. */
-import type { DisplayNames } from "../../base/display-names.js";
-import { closestKnown, meaningsOf } from "../../base/typed-names.js";
+import type { DisplayNames } from "../../base/display-names.ts";
+import { closestKnown, meaningsOf } from "../../base/typed-names.ts";
 
 /**
  * Returns the only column that names no workload, unless it could mean something else: a misspelt name, a workload

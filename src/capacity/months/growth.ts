@@ -1,8 +1,8 @@
 /** Says how many months of growth given nodes absorb, without planning those months. */
-import type { Counts } from "../../placement/pools/counts.js";
-import type { PlanSetup } from "../setup.js";
-import { type ProjectionReport, projectionReport } from "./exceptions.js";
-import type { GrowthReach, Timeline } from "./timeline.js";
+import type { Counts } from "../../placement/pools/counts.ts";
+import type { PlanSetup } from "../setup.ts";
+import { type ProjectionReport, projectionReport } from "./exceptions.ts";
+import type { GrowthReach, Timeline } from "./timeline.ts";
 
 /** How many months of growth the current nodes absorb. */
 export interface GrowthAnswer extends GrowthReach {

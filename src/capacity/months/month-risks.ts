@@ -1,16 +1,16 @@
 /** The peak has the least free capacity, but few replicas gather more easily. A plan therefore challenges each simulated month. */
 
 import { least } from "d3-array";
-import { decidingMisses } from "../../assessment/challenge/risks.js";
-import { asCandidate, joinedFindings } from "../../assessment/choice/candidates.js";
-import { present } from "../../base/assert.js";
-import { type CalendarMonth, monthText } from "../../base/units/calendar.js";
-import { listText, nameText } from "../../base/words.js";
-import { isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.js";
-import type { ChallengeContext, PlanRisks } from "../risks.js";
-import type { Proof } from "../verifier.js";
-import { peakMonth } from "./resources.js";
-import type { Timeline } from "./timeline.js";
+import { decidingMisses } from "../../assessment/challenge/risks.ts";
+import { asCandidate, joinedFindings } from "../../assessment/choice/candidates.ts";
+import { present } from "../../base/assert.ts";
+import { type CalendarMonth, monthText } from "../../base/units/calendar.ts";
+import { listText, nameText } from "../../base/words.ts";
+import { isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.ts";
+import type { ChallengeContext, PlanRisks } from "../risks.ts";
+import type { Proof } from "../verifier.ts";
+import { peakMonth } from "./resources.ts";
+import type { Timeline } from "./timeline.ts";
 
 /** Returns the peak, and further months until each workload has its fewest replicas in one of them. */
 export function extremeMonths(months: readonly number[], timeline: Timeline): number[] {

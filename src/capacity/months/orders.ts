@@ -1,10 +1,10 @@
 /** Lists the nodes that a schedule adds, and when they must be ordered. */
-import type { Counts } from "../../placement/pools/counts.js";
-import type { FitResult } from "../../placement/pools/plan-cluster.js";
-import { workersIn } from "../pools.js";
-import type { Procurement, SupplyPool } from "./procurement.js";
-import type { MonthStep, Months } from "./schedule.js";
-import { countsBy } from "./supply.js";
+import type { Counts } from "../../placement/pools/counts.ts";
+import type { FitResult } from "../../placement/pools/plan-cluster.ts";
+import { workersIn } from "../pools.ts";
+import type { Procurement, SupplyPool } from "./procurement.ts";
+import type { MonthStep, Months } from "./schedule.ts";
+import { countsBy } from "./supply.ts";
 
 export interface NodeOrder extends Pick<Procurement, "ownership"> {
   readonly pool: string;

@@ -3,7 +3,7 @@
  * because the plan ends in a seasonal peak.
  */
 import { median, range } from "d3-array";
-import { EPSILON } from "../search/space.js";
+import { EPSILON } from "../search/space.ts";
 
 const YEAR_MONTHS = 12;
 /** A change from the year before counts as lasting if most of these last months have it. */

@@ -1,23 +1,23 @@
 /** Plans the nodes of each month, what they cost, and when they must be ordered. */
-import { present } from "../../base/assert.js";
-import type { CalendarMonth } from "../../base/units/calendar.js";
-import type { Counts } from "../../placement/pools/counts.js";
-import type { FitResult } from "../../placement/pools/plan-cluster.js";
-import type { SimulatorSetup } from "../loss-simulator.js";
-import { type PlanTotals, totalsOfMonths } from "../plan-totals.js";
-import { workersIn } from "../pools.js";
-import { costOf, pointOf } from "../search/space.js";
-import type { PlanSetup } from "../setup.js";
-import { confirmMonths, type MonthConfirmation, suppliedMonths } from "./confirmation.js";
-import { type Commitment, costsOf } from "./costs.js";
-import { type ProjectionReport, projectionReport } from "./exceptions.js";
-import { type NodeOrder, ordersOf, ordersWithReasons } from "./orders.js";
-import type { Procurement } from "./procurement.js";
-import { withGrowthChanged } from "./projection.js";
-import { peakMonth, type ResourceUse, type ScarceResource, useOf } from "./resources.js";
-import { type ResourceSeries, scarceResources } from "./scarcity.js";
-import { cheapestSchedule, type MonthStep, type Months } from "./schedule.js";
-import { countsBy, isOwned, leftOfToday } from "./supply.js";
+import { present } from "../../base/assert.ts";
+import type { CalendarMonth } from "../../base/units/calendar.ts";
+import type { Counts } from "../../placement/pools/counts.ts";
+import type { FitResult } from "../../placement/pools/plan-cluster.ts";
+import type { SimulatorSetup } from "../loss-simulator.ts";
+import { type PlanTotals, totalsOfMonths } from "../plan-totals.ts";
+import { workersIn } from "../pools.ts";
+import { costOf, pointOf } from "../search/space.ts";
+import type { PlanSetup } from "../setup.ts";
+import { confirmMonths, type MonthConfirmation, suppliedMonths } from "./confirmation.ts";
+import { type Commitment, costsOf } from "./costs.ts";
+import { type ProjectionReport, projectionReport } from "./exceptions.ts";
+import { type NodeOrder, ordersOf, ordersWithReasons } from "./orders.ts";
+import type { Procurement } from "./procurement.ts";
+import { withGrowthChanged } from "./projection.ts";
+import { peakMonth, type ResourceUse, type ScarceResource, useOf } from "./resources.ts";
+import { type ResourceSeries, scarceResources } from "./scarcity.ts";
+import { cheapestSchedule, type MonthStep, type Months } from "./schedule.ts";
+import { countsBy, isOwned, leftOfToday } from "./supply.ts";
 
 export interface PlannedMonth extends MonthStep, ResourceUse {
   /** Month 0 is today, with today's nodes, whether or not they are enough. */

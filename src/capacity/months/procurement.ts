@@ -1,20 +1,20 @@
 /** Decides for each pool whether its machines are owned or rented, and on which terms. */
-import { type CalendarMonth, hasYear, monthReadings } from "../../base/units/calendar.js";
-import { BadInput, type Warn } from "../../experiments/input/bad-input.js";
-import { machineType } from "../../kube/machines/catalogue.js";
-import { capacityTypeOf } from "../../kube/machines/prices.js";
-import { providerOfNode } from "../../kube/providers/detect.js";
-import { productOfLabels } from "../../kube/providers/products.js";
-import { termMonthsIn } from "../../kube/read/price-columns.js";
-import { lifetimeMonthsOf, periodMonths, statedOwnership } from "../../scenario/procurement.js";
-import { fractionOf } from "../../scenario/scalars.js";
-import { PROCUREMENT_DEFAULTS } from "../../scenario/schema/procurement.js";
-import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
-import type { NodePoolInput } from "../../scenario/schema/topology.js";
-import { type PlanPool, poolsOf } from "../pools.js";
-import type { PlanSetup } from "../setup.js";
-import { type CommittedPrices, committedPrices } from "./committed-prices.js";
-import type { Projection } from "./projection.js";
+import { type CalendarMonth, hasYear, monthReadings } from "../../base/units/calendar.ts";
+import { BadInput, type Warn } from "../../experiments/input/bad-input.ts";
+import { machineType } from "../../kube/machines/catalogue.ts";
+import { capacityTypeOf } from "../../kube/machines/prices.ts";
+import { providerOfNode } from "../../kube/providers/detect.ts";
+import { productOfLabels } from "../../kube/providers/products.ts";
+import { termMonthsIn } from "../../kube/read/price-columns.ts";
+import { lifetimeMonthsOf, periodMonths, statedOwnership } from "../../scenario/procurement.ts";
+import { fractionOf } from "../../scenario/scalars.ts";
+import { PROCUREMENT_DEFAULTS } from "../../scenario/schema/procurement.ts";
+import type { ScenarioSpec } from "../../scenario/schema/scenario.ts";
+import type { NodePoolInput } from "../../scenario/schema/topology.ts";
+import { type PlanPool, poolsOf } from "../pools.ts";
+import type { PlanSetup } from "../setup.ts";
+import { type CommittedPrices, committedPrices } from "./committed-prices.ts";
+import type { Projection } from "./projection.ts";
 
 export type Procurement = Owned | Rented;
 

@@ -5,13 +5,13 @@
  */
 
 import { range } from "d3-array";
-import type { Counts } from "../../placement/pools/counts.js";
-import { type LinearProgram, programOf, solveProgram } from "../search/solver.js";
-import { isMet, pointOf, type SupplyRequirement } from "../search/space.js";
-import { evenCounts } from "../search/zones.js";
-import { termsOf } from "./costs.js";
-import type { MonthStep, Months } from "./schedule.js";
-import { availableIn, canArrive, isOwned, leftOfToday, minimumOf, stillRuns } from "./supply.js";
+import type { Counts } from "../../placement/pools/counts.ts";
+import { type LinearProgram, programOf, solveProgram } from "../search/solver.ts";
+import { isMet, pointOf, type SupplyRequirement } from "../search/space.ts";
+import { evenCounts } from "../search/zones.ts";
+import { termsOf } from "./costs.ts";
+import type { MonthStep, Months } from "./schedule.ts";
+import { availableIn, canArrive, isOwned, leftOfToday, minimumOf, stillRuns } from "./supply.ts";
 
 /** With more pools times months than this, the program is solved with fractions of nodes, for its bound only. */
 const INTEGERS_MAX = 400;

@@ -2,8 +2,8 @@
  * Turns the growth options of a plan into the load of each workload in each month. Month 0 is today. At a monthly
  * rate r, month k has (1 + r)^k times today's load, which is the load at the end of that month.
  */
-import type { DisplayNames } from "../../base/display-names.js";
-import { knownName, withShownNames } from "../../base/typed-names.js";
+import type { DisplayNames } from "../../base/display-names.ts";
+import { knownName, withShownNames } from "../../base/typed-names.ts";
 import {
   type CalendarMonth,
   hasYear,
@@ -11,20 +11,20 @@ import {
   monthReadings,
   monthsIn,
   PERIOD_EXPECTED,
-} from "../../base/units/calendar.js";
-import { listText } from "../../base/words.js";
-import { BadInput, stopOrWarn, unknownName, type Warn } from "../../experiments/input/bad-input.js";
-import { userFiles } from "../../experiments/input/files.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { WorkloadObject } from "../../kube/api/workloads.js";
-import { type Forecast, readForecast } from "../../kube/read/forecast.js";
-import { Problems } from "../../kube/read/problems.js";
-import { type EncodingOption, readTableContent } from "../../kube/read/table-file.js";
-import { isWorkload, workloadSize } from "../../kube/rules/workload-kinds.js";
-import { fractionOf } from "../../scenario/scalars.js";
-import type { PlanOptions } from "../plan-options.js";
-import { SYSTEM_NAMESPACE } from "../scaling.js";
-import { generalColumn, workloadNamed } from "./forecast-columns.js";
+} from "../../base/units/calendar.ts";
+import { listText } from "../../base/words.ts";
+import { BadInput, stopOrWarn, unknownName, type Warn } from "../../experiments/input/bad-input.ts";
+import { userFiles } from "../../experiments/input/files.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { WorkloadObject } from "../../kube/api/workloads.ts";
+import { type Forecast, readForecast } from "../../kube/read/forecast.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { type EncodingOption, readTableContent } from "../../kube/read/table-file.ts";
+import { isWorkload, workloadSize } from "../../kube/rules/workload-kinds.ts";
+import { fractionOf } from "../../scenario/scalars.ts";
+import type { PlanOptions } from "../plan-options.ts";
+import { SYSTEM_NAMESPACE } from "../scaling.ts";
+import { generalColumn, workloadNamed } from "./forecast-columns.ts";
 
 /** Growth is projected at most this many months ahead. */
 export const MONTHS_MAX = 120;

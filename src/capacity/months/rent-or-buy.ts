@@ -3,12 +3,12 @@
  * ended, and a rented one only in the months that need it.
  */
 import { range, sum } from "d3-array";
-import type { SearchPool } from "../search/space.js";
-import { monthsNeeded } from "./outlook.js";
-import type { SupplyPool } from "./procurement.js";
-import { loadsOf } from "./resources.js";
-import type { MonthStep, Months } from "./schedule.js";
-import { countsBy, isMixed, isOwned } from "./supply.js";
+import type { SearchPool } from "../search/space.ts";
+import { monthsNeeded } from "./outlook.ts";
+import type { SupplyPool } from "./procurement.ts";
+import { loadsOf } from "./resources.ts";
+import type { MonthStep, Months } from "./schedule.ts";
+import { countsBy, isMixed, isOwned } from "./supply.ts";
 
 /** Weights each pool's price by the months that are paid for during the life of a machine that is bought in this month. */
 export function pricesIn(month: number, months: Months): (pool: SearchPool) => SearchPool {

@@ -1,9 +1,9 @@
 /** Sums what the pods of a month request, and what its nodes offer after the worst loss. */
 
-import type { Counts } from "../../placement/pools/counts.js";
-import { capacityOf, confinedTo, totalRequests } from "../node-sets.js";
-import type { Planner } from "../plan.js";
-import type { Timeline } from "./timeline.js";
+import type { Counts } from "../../placement/pools/counts.ts";
+import { capacityOf, confinedTo, totalRequests } from "../node-sets.ts";
+import type { Planner } from "../plan.ts";
+import type { Timeline } from "./timeline.ts";
 
 /** In the units of `Demand`. DaemonSet pods are subtracted from the capacity instead of being requested. */
 export interface ResourceUse {

@@ -1,6 +1,6 @@
 /** Finds the pool that runs out first in a plan by month, and the scarcest resource of each pool. */
-import type { Counts } from "../../placement/pools/counts.js";
-import { constraintsOf } from "../../report/phrases/constraints.js";
+import type { Counts } from "../../placement/pools/counts.ts";
+import { constraintsOf } from "../../report/phrases/constraints.ts";
 import {
   capacityOf,
   confinedTo,
@@ -8,12 +8,12 @@ import {
   poolsOfClass,
   separateSets,
   totalRequests,
-} from "../node-sets.js";
-import type { Planner } from "../plan.js";
-import type { NodeOrder } from "./orders.js";
-import { type ResourceUse, type ScarceResource, useOf } from "./resources.js";
-import type { MonthStep, Months } from "./schedule.js";
-import type { Timeline } from "./timeline.js";
+} from "../node-sets.ts";
+import type { Planner } from "../plan.ts";
+import type { NodeOrder } from "./orders.ts";
+import { type ResourceUse, type ScarceResource, useOf } from "./resources.ts";
+import type { MonthStep, Months } from "./schedule.ts";
+import type { Timeline } from "./timeline.ts";
 
 /** The use of a resource in each month, from today. */
 export interface ResourceSeries extends ScarceResource {

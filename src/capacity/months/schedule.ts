@@ -8,17 +8,17 @@
  */
 
 import { range } from "d3-array";
-import type { Counts } from "../../placement/pools/counts.js";
-import type { FitResult } from "../../placement/pools/plan-cluster.js";
-import type { Planner } from "../plan.js";
-import { solve } from "../search/solver.js";
-import { countsOf, EPSILON, type SearchPool } from "../search/space.js";
-import { singleTypePlans } from "../single-types.js";
-import { costsOf } from "./costs.js";
-import type { SupplyPool } from "./procurement.js";
-import { solveMonths } from "./program.js";
-import { idleCostOf, idleCosts, pricesIn } from "./rent-or-buy.js";
-import { peakMonth } from "./resources.js";
+import type { Counts } from "../../placement/pools/counts.ts";
+import type { FitResult } from "../../placement/pools/plan-cluster.ts";
+import type { Planner } from "../plan.ts";
+import { solve } from "../search/solver.ts";
+import { countsOf, EPSILON, type SearchPool } from "../search/space.ts";
+import { singleTypePlans } from "../single-types.ts";
+import { costsOf } from "./costs.ts";
+import type { SupplyPool } from "./procurement.ts";
+import { solveMonths } from "./program.ts";
+import { idleCostOf, idleCosts, pricesIn } from "./rent-or-buy.ts";
+import { peakMonth } from "./resources.ts";
 import {
   availableIn,
   canArrive,
@@ -28,8 +28,8 @@ import {
   isOwned,
   leftOfToday,
   minimumOf,
-} from "./supply.js";
-import type { Timeline } from "./timeline.js";
+} from "./supply.ts";
+import type { Timeline } from "./timeline.ts";
 
 export interface MonthStep {
   readonly counts: Counts;

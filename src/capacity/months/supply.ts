@@ -1,6 +1,6 @@
 /** Which nodes a pool can have in a month, given what it has today and what was ordered for the months before. */
-import type { Counts } from "../../placement/pools/counts.js";
-import type { SupplyPool } from "./procurement.js";
+import type { Counts } from "../../placement/pools/counts.ts";
+import type { SupplyPool } from "./procurement.ts";
 
 /** What arrives at the start of a month, by pool. */
 interface Delivery {

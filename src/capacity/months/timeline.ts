@@ -1,11 +1,11 @@
 /** The workloads of each month of a projection, and how long given nodes hold them. */
-import type { Model } from "../../cluster/model/model.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { isWorkload, workloadSize } from "../../kube/rules/workload-kinds.js";
-import type { Counts } from "../../placement/pools/counts.js";
-import type { FitResult, PlanCluster } from "../../placement/pools/plan-cluster.js";
-import { Planner } from "../plan.js";
+import type { Model } from "../../cluster/model/model.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { isWorkload, workloadSize } from "../../kube/rules/workload-kinds.ts";
+import type { Counts } from "../../placement/pools/counts.ts";
+import type { FitResult, PlanCluster } from "../../placement/pools/plan-cluster.ts";
+import { Planner } from "../plan.ts";
 import {
   afterAutoscaling,
   type ReplicasByWorkload,
@@ -13,8 +13,8 @@ import {
   scaleWork,
   scaleWorkloads,
   type Workloads,
-} from "../scaling.js";
-import { factorsFor, MONTHS_MAX, type Projection } from "./projection.js";
+} from "../scaling.ts";
+import { factorsFor, MONTHS_MAX, type Projection } from "./projection.ts";
 
 /** The most pods that Kubernetes supports in one cluster. */
 const PODS_MAX = 150_000;

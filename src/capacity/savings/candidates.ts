@@ -9,14 +9,14 @@
  * priority nothing. The pool for `guest` is then confirmed only if that for `pay` is rejected, or rises above 7 nodes.
  */
 
-import { choose } from "../../assessment/choice/choose.js";
-import { searchFixes } from "../../assessment/fixes/search.js";
-import type { BlockedOperation } from "../../base/operations.js";
-import { tenantsOf } from "../../remedies/fixes/tenants.js";
-import type { PlanSetup } from "../setup.js";
-import type { ConfirmedSaving, SavingOutcome } from "./confirmation.js";
-import { isCheaper, isNearBound, savesEnough } from "./excess.js";
-import { type Saving, type SavingNeed, type SavingTask, SavingTrials } from "./saving-trials.js";
+import { choose } from "../../assessment/choice/choose.ts";
+import { searchFixes } from "../../assessment/fixes/search.ts";
+import type { BlockedOperation } from "../../base/operations.ts";
+import { tenantsOf } from "../../remedies/fixes/tenants.ts";
+import type { PlanSetup } from "../setup.ts";
+import type { ConfirmedSaving, SavingOutcome } from "./confirmation.ts";
+import { isCheaper, isNearBound, savesEnough } from "./excess.ts";
+import { type Saving, type SavingNeed, type SavingTask, SavingTrials } from "./saving-trials.ts";
 
 /** Returns what the approach would change next in a version of the files. */
 type Approach = (setup: PlanSetup) => readonly SavingNeed[];

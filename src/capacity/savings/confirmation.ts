@@ -7,29 +7,29 @@
  * have too, and with the changed files they do. The first plan has no such exception, so the candidate is rejected.
  */
 
-import type { BlockedOperation } from "../../base/operations.js";
-import { sumOf } from "../../base/units/lists.js";
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import { FIXED_FILE } from "../../experiments/results/fix-file-names.js";
-import type { Counts } from "../../placement/pools/counts.js";
-import { objectiveKey } from "../../scenario/objectives.js";
-import { chosenOf, plannedOf, withRisks } from "../chosen-nodes.js";
-import type { SimulatorSetup } from "../loss-simulator.js";
-import { planMonths } from "../months/plan-months.js";
-import { poolsFrom } from "../months/schedule.js";
-import type { MultiPoolPlan, MultiPoolReport } from "../multi-pool-report.js";
-import { Planner } from "../plan.js";
-import { judgePlan } from "../plan-evidence.js";
-import { isAborted, PlanStopped } from "../plan-options.js";
-import { type PlanTotals, totalsOfMonths, totalsOfToday } from "../plan-totals.js";
-import type { PlannedFile } from "../planned.js";
-import type { ChallengeContext } from "../risks.js";
-import { singleTypePlans } from "../single-types.js";
-import { cheapestVerified } from "../verified-search.js";
-import { type Plannable, type Sized, savesEnough } from "./excess.js";
-import { countsBetween, fewestHarmless, operationTest, withoutUnneededKinds } from "./harmless-changes.js";
-import type { Saving } from "./saving-trials.js";
+import type { BlockedOperation } from "../../base/operations.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import { FIXED_FILE } from "../../experiments/results/fix-file-names.ts";
+import type { Counts } from "../../placement/pools/counts.ts";
+import { objectiveKey } from "../../scenario/objectives.ts";
+import { chosenOf, plannedOf, withRisks } from "../chosen-nodes.ts";
+import type { SimulatorSetup } from "../loss-simulator.ts";
+import { planMonths } from "../months/plan-months.ts";
+import { poolsFrom } from "../months/schedule.ts";
+import type { MultiPoolPlan, MultiPoolReport } from "../multi-pool-report.ts";
+import { Planner } from "../plan.ts";
+import { judgePlan } from "../plan-evidence.ts";
+import { isAborted, PlanStopped } from "../plan-options.ts";
+import { type PlanTotals, totalsOfMonths, totalsOfToday } from "../plan-totals.ts";
+import type { PlannedFile } from "../planned.ts";
+import type { ChallengeContext } from "../risks.ts";
+import { singleTypePlans } from "../single-types.ts";
+import { cheapestVerified } from "../verified-search.ts";
+import { type Plannable, type Sized, savesEnough } from "./excess.ts";
+import { countsBetween, fewestHarmless, operationTest, withoutUnneededKinds } from "./harmless-changes.ts";
+import type { Saving } from "./saving-trials.ts";
 
 export interface FirstAnswer {
   readonly plan: MultiPoolPlan;

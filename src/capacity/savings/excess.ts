@@ -1,21 +1,21 @@
 /** Decides whether a plan is far enough above its lower bound to look for a second answer, and whether one saves enough. */
 
-import type { BlockedOperation } from "../../base/operations.js";
-import type { Counts } from "../../placement/pools/counts.js";
-import { placementRuleOf } from "../../remedies/fixes/isolation.js";
-import type { Question } from "../../remedies/safety.js";
-import { type Blocker, blockersOf } from "../blockers.js";
-import type { SupplyPool } from "../months/procurement.js";
-import { poolsFrom } from "../months/schedule.js";
-import type { Timeline } from "../months/timeline.js";
-import { Planner } from "../plan.js";
-import { workersIn } from "../pools.js";
-import { RemovableRules } from "../removable-rules.js";
-import { plannerWithout, type RuleCosts } from "../rule-costs.js";
-import { withoutAnyRules } from "../rules.js";
-import { solve } from "../search/solver.js";
-import { costOf, countsOf, EPSILON, pointOf } from "../search/space.js";
-import type { PlanSetup } from "../setup.js";
+import type { BlockedOperation } from "../../base/operations.ts";
+import type { Counts } from "../../placement/pools/counts.ts";
+import { placementRuleOf } from "../../remedies/fixes/isolation.ts";
+import type { Question } from "../../remedies/safety.ts";
+import { type Blocker, blockersOf } from "../blockers.ts";
+import type { SupplyPool } from "../months/procurement.ts";
+import { poolsFrom } from "../months/schedule.ts";
+import type { Timeline } from "../months/timeline.ts";
+import { Planner } from "../plan.ts";
+import { workersIn } from "../pools.ts";
+import { RemovableRules } from "../removable-rules.ts";
+import { plannerWithout, type RuleCosts } from "../rule-costs.ts";
+import { withoutAnyRules } from "../rules.ts";
+import { solve } from "../search/solver.ts";
+import { costOf, countsOf, EPSILON, pointOf } from "../search/space.ts";
+import type { PlanSetup } from "../setup.ts";
 
 /** What one version of the files is planned with. */
 export interface Plannable {

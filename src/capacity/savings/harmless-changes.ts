@@ -5,16 +5,16 @@
  * Say that a priority lets 5 nodes do instead of 12, but leaves no capacity for a surge pod. The nodes are then given back, one
  * at a time, until the rollout finishes. If that leaves too small a saving, there is no second answer.
  */
-import { OrdinaryOperation } from "../../assessment/fixes/ordinary-operation.js";
-import { present } from "../../base/assert.js";
-import type { BlockedOperation } from "../../base/operations.js";
-import { withFields } from "../../experiments/input/derived-scenario.js";
-import { compileAndValidate } from "../../experiments/input/open-scenario.js";
-import type { Counts } from "../../placement/pools/counts.js";
-import { type PlanHooks, PlanStopped, poolOf } from "../plan-options.js";
-import { groupOf } from "../pools.js";
-import type { PlanSetup } from "../setup.js";
-import { withCounts, withScenario } from "../variant.js";
+import { OrdinaryOperation } from "../../assessment/fixes/ordinary-operation.ts";
+import { present } from "../../base/assert.ts";
+import type { BlockedOperation } from "../../base/operations.ts";
+import { withFields } from "../../experiments/input/derived-scenario.ts";
+import { compileAndValidate } from "../../experiments/input/open-scenario.ts";
+import type { Counts } from "../../placement/pools/counts.ts";
+import { type PlanHooks, PlanStopped, poolOf } from "../plan-options.ts";
+import { groupOf } from "../pools.ts";
+import type { PlanSetup } from "../setup.ts";
+import { withCounts, withScenario } from "../variant.ts";
 
 /** Returns an operation that these manifests and nodes block, if there is one. */
 export type OperationTest = (setup: PlanSetup, counts: Counts) => Promise<BlockedOperation | undefined>;

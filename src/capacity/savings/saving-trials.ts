@@ -3,29 +3,29 @@
  * Its only flaw is the number of nodes, and its diagnosis is what the last of them are for (blockers.ts).
  */
 
-import { type Flaw, INVALID_CANDIDATE } from "../../assessment/fixes/flaws.js";
-import type { FixEvidence } from "../../assessment/fixes/trials.js";
-import type { CompactRun } from "../../base/metrics/replication.js";
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import { withFields } from "../../experiments/input/derived-scenario.js";
-import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { ChangeSet } from "../../remedies/fixes/change-set.js";
-import { EditedFiles } from "../../remedies/fixes/files.js";
-import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
-import { FIXES } from "../../remedies/fixes/table.js";
-import { type ExcessCause, SAVING_FIXES } from "../../remedies/list/savings.js";
-import { holdsData } from "../../remedies/manifests/replication.js";
-import { withEditedManifests } from "../../remedies/patch/fixed-scenario.js";
-import { asRendered } from "../../repository/fixes/scenario-writer.js";
-import { type Blocker, blockersOf } from "../blockers.js";
-import { poolsFrom } from "../months/schedule.js";
-import { isOwned } from "../months/supply.js";
-import type { PlanOptions } from "../plan-options.js";
-import { type PlanSetup, setUpPlan } from "../setup.js";
-import { singleTypePlans } from "../single-types.js";
-import { withScenario } from "../variant.js";
+import { type Flaw, INVALID_CANDIDATE } from "../../assessment/fixes/flaws.ts";
+import type { FixEvidence } from "../../assessment/fixes/trials.ts";
+import type { CompactRun } from "../../base/metrics/replication.ts";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import { withFields } from "../../experiments/input/derived-scenario.ts";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { ChangeSet } from "../../remedies/fixes/change-set.ts";
+import { EditedFiles } from "../../remedies/fixes/files.ts";
+import type { DiagnosedNeed } from "../../remedies/fixes/fix.ts";
+import { FIXES } from "../../remedies/fixes/table.ts";
+import { type ExcessCause, SAVING_FIXES } from "../../remedies/list/savings.ts";
+import { holdsData } from "../../remedies/manifests/replication.ts";
+import { withEditedManifests } from "../../remedies/patch/fixed-scenario.ts";
+import { asRendered } from "../../repository/fixes/scenario-writer.ts";
+import { type Blocker, blockersOf } from "../blockers.ts";
+import { poolsFrom } from "../months/schedule.ts";
+import { isOwned } from "../months/supply.ts";
+import type { PlanOptions } from "../plan-options.ts";
+import { type PlanSetup, setUpPlan } from "../setup.ts";
+import { singleTypePlans } from "../single-types.ts";
+import { withScenario } from "../variant.ts";
 import {
   type Excess,
   isCheaper,
@@ -35,7 +35,7 @@ import {
   SAVED_NODES_MIN,
   type Sized,
   savesEnough,
-} from "./excess.js";
+} from "./excess.ts";
 
 /** Changed files, and the nodes that they need. */
 export interface Saving extends Sized {

@@ -9,7 +9,7 @@ import {
   type Space,
   type SupplyRequirement,
   supplyOf,
-} from "./space.js";
+} from "./space.ts";
 
 /** The enumeration gives up after this many steps. */
 const STEPS_MAX = 400_000;

@@ -12,9 +12,9 @@
  * affinity ties to one zone. Each step has its own budget of checks, so that none can starve another.
  */
 
-import type { Counts } from "../../placement/pools/counts.js";
-import { allCheaper, bySpareCapacity, moved, movesOf, trades } from "./candidates.js";
-import { solve } from "./solver.js";
+import type { Counts } from "../../placement/pools/counts.ts";
+import { allCheaper, bySpareCapacity, moved, movesOf, trades } from "./candidates.ts";
+import { solve } from "./solver.ts";
 import {
   admits,
   balanced,
@@ -28,8 +28,8 @@ import {
   pointOf,
   type Space,
   type SupplyRequirement,
-} from "./space.js";
-import { evenCounts, withZonesSorted } from "./zones.js";
+} from "./space.ts";
+import { evenCounts, withZonesSorted } from "./zones.ts";
 
 export interface SearchTask extends Space {
   /** Whether the counts are enough. It is called at most once for each combination. */

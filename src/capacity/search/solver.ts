@@ -1,6 +1,6 @@
 /** Finds the cheapest node counts that meet linear requirements, as an integer program solved by HiGHS. */
 import type { Highs } from "highs";
-import { type CountVector, costOf, type Space } from "./space.js";
+import { type CountVector, costOf, type Space } from "./space.ts";
 
 export interface LinearSolution {
   /** The cheapest point found. It is undefined if the solver reached its limit without finding one. */

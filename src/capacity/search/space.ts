@@ -1,6 +1,6 @@
 /** The node counts that a search may choose, and the linear requirements that every answer must meet. */
 
-import type { Counts } from "../../placement/pools/counts.js";
+import type { Counts } from "../../placement/pools/counts.ts";
 
 export interface SearchPool {
   readonly name: string;

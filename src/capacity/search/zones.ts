@@ -2,7 +2,7 @@
  * Zones that are alike get node counts that differ by at most one. Uneven counts can fit by an accident of the scheduler's
  * scores, which no buyer could defend and no other order of the pods would repeat.
  */
-import { type CountVector, isMet, type Space, type SupplyRequirement } from "./space.js";
+import { type CountVector, isMet, type Space, type SupplyRequirement } from "./space.ts";
 
 /**
  * Returns the requirements that keep the pools of equal zones even. Two zones are no longer equal if their limits differ

@@ -1,17 +1,17 @@
 /** Facts about PodDisruptionBudgets that several rules read. */
-import { NO_HARM } from "../../base/check/result.js";
-import type { BudgetLimit } from "../../base/metrics/cause-facts.js";
-import { budgetText } from "../../base/words.js";
-import type { PodDisruptionBudget } from "../../kube/api/disruptions.js";
-import { compileLabelSelector } from "../../kube/api/selectors.js";
-import { budgetLimitOf } from "../../kube/rules/disruption-budgets.js";
-import type { PodIndex, PodSource } from "../../kube/rules/pod-index.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { BlamedField } from "../../outages/diagnosis/types.js";
-import type { Detected, Rated } from "../rules/rule.js";
-import type { TrialSetup } from "../trials/setup.js";
-import type { Defect } from "../trials/types.js";
-import { templateOf } from "./workload-facts.js";
+import { NO_HARM } from "../../base/check/result.ts";
+import type { BudgetLimit } from "../../base/metrics/cause-facts.ts";
+import { budgetText } from "../../base/words.ts";
+import type { PodDisruptionBudget } from "../../kube/api/disruptions.ts";
+import { compileLabelSelector } from "../../kube/api/selectors.ts";
+import { budgetLimitOf } from "../../kube/rules/disruption-budgets.ts";
+import type { PodIndex, PodSource } from "../../kube/rules/pod-index.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { BlamedField } from "../../outages/diagnosis/types.ts";
+import type { Detected, Rated } from "../rules/rule.ts";
+import type { TrialSetup } from "../trials/setup.ts";
+import type { Defect } from "../trials/types.ts";
+import { templateOf } from "./workload-facts.ts";
 
 export function budgetsOf(setup: TrialSetup, workload: string): PodDisruptionBudget[] {
   const { namespace, labels } = templateOf(setup, workload);

@@ -1,16 +1,16 @@
 /** Facts about drains, rollouts and other replacements of pods that several rules read. */
-import type { CauseRow } from "../../base/metrics/causes.js";
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { lacksCapacity } from "../../base/metrics/pending-reasons.js";
-import { nameText } from "../../base/words.js";
-import { isWorkload, managedBy } from "../../kube/rules/workload-kinds.js";
-import { largestFirst } from "../../outages/diagnosis/main-cause.js";
-import type { Explanation, Impact } from "../rules/rule.js";
-import { causesBetween } from "../trials/causes.js";
-import { podsAt } from "../trials/setup.js";
-import type { Symptom } from "../trials/types.js";
-import { pendingPods, UNLESS_AUTOSCALED, whyPending } from "./pending-pods.js";
-import { exclusiveClaims } from "./workload-facts.js";
+import type { CauseRow } from "../../base/metrics/causes.ts";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import { lacksCapacity } from "../../base/metrics/pending-reasons.ts";
+import { nameText } from "../../base/words.ts";
+import { isWorkload, managedBy } from "../../kube/rules/workload-kinds.ts";
+import { largestFirst } from "../../outages/diagnosis/main-cause.ts";
+import type { Explanation, Impact } from "../rules/rule.ts";
+import { causesBetween } from "../trials/causes.ts";
+import { podsAt } from "../trials/setup.ts";
+import type { Symptom } from "../trials/types.ts";
+import { pendingPods, UNLESS_AUTOSCALED, whyPending } from "./pending-pods.ts";
+import { exclusiveClaims } from "./workload-facts.ts";
 
 /** Returns the workload of a rollout, if a Deployment controls it. */
 export function rolledOutDeployment({ setup, timed: { trial } }: Impact) {

@@ -1,6 +1,6 @@
-import type { Micros } from "../../base/units/time.js";
-import { quantile } from "../../engine/variates.js";
-import type { TrialSetup } from "../trials/setup.js";
+import type { Micros } from "../../base/units/time.ts";
+import { quantile } from "../../engine/variates.ts";
+import type { TrialSetup } from "../trials/setup.ts";
 
 /** The time that a failover may take is the one that 999 of 1,000 failovers stay below. */
 export const FAILOVER_QUANTILE = 0.999;

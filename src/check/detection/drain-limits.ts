@@ -1,13 +1,13 @@
 /** Facts about a drain that a provider does not wait for. */
-import type { DrainLimit } from "../../base/metrics/conditions.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { SECOND } from "../../base/units/time.js";
-import { TERMINATING } from "../../kube/api/pod-faults.js";
-import { drainLimitOf } from "../../kube/providers/pools.js";
-import type { Impact } from "../rules/rule.js";
-import { undrained } from "../trials/measure.js";
-import { podsAt } from "../trials/setup.js";
-import { newPodProblem } from "./changes.js";
+import type { DrainLimit } from "../../base/metrics/conditions.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { TERMINATING } from "../../kube/api/pod-faults.ts";
+import { drainLimitOf } from "../../kube/providers/pools.ts";
+import type { Impact } from "../rules/rule.ts";
+import { undrained } from "../trials/measure.ts";
+import { podsAt } from "../trials/setup.ts";
+import { newPodProblem } from "./changes.ts";
 
 /** The next eviction follows at most this long after a replacement is Ready, because it is retried every 5 s. */
 const NEXT_EVICTION_US = 10 * SECOND;

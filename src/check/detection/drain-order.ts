@@ -1,9 +1,9 @@
 /** Tells the harm of one drain from harm that needs several drains in an unlucky order. */
-import { durationText } from "../../base/units/duration-text.js";
-import { quorumOf } from "../../cluster/applications/rules/model.js";
-import type { Explanation, Impact } from "../rules/rule.js";
-import { startedAt } from "../trials/setup.js";
-import { fastestPaceOf, paceOf } from "../trials/upgrades.js";
+import { durationText } from "../../base/units/duration-text.ts";
+import { quorumOf } from "../../cluster/applications/rules/model.ts";
+import type { Explanation, Impact } from "../rules/rule.ts";
+import { startedAt } from "../trials/setup.ts";
+import { fastestPaceOf, paceOf } from "../trials/upgrades.ts";
 
 /** `why` is a sentence that starts with a space. */
 export type UnluckyOrder = Pick<Explanation, "why" | "isWorstCase" | "assumesGap" | "dependsOnPace">;

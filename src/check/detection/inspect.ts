@@ -1,15 +1,15 @@
 /** Finds the weaknesses that the manifests show by themselves, and that no trial would. */
-import type { Omission } from "../../base/problem.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { PodIndex } from "../../kube/rules/pod-index.js";
-import { serviceClients } from "../../kube/rules/service-clients.js";
-import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { CheckedCluster } from "../cluster.js";
-import type { Grouping } from "../groups.js";
-import { detectAll, RULES } from "../rules/list.js";
-import { isAfterSlowStart } from "../timings/conditions.js";
-import type { Defect, Symptom } from "../trials/types.js";
+import type { Omission } from "../../base/problem.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { PodIndex } from "../../kube/rules/pod-index.ts";
+import { serviceClients } from "../../kube/rules/service-clients.ts";
+import { controllerOf } from "../../kube/rules/snapshot/controllers.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { CheckedCluster } from "../cluster.ts";
+import type { Grouping } from "../groups.ts";
+import { detectAll, RULES } from "../rules/list.ts";
+import { isAfterSlowStart } from "../timings/conditions.ts";
+import type { Defect, Symptom } from "../trials/types.ts";
 
 /** `simulated` are the symptoms of the trials. A budget that one of them already blames is not reported again. */
 export function inspectManifests(

@@ -1,22 +1,22 @@
 /** Facts about an outage that several rules read. */
-import type { PlacementCause } from "../../base/metrics/cause-facts.js";
-import { capitalised, listText, subjectText } from "../../base/words.js";
+import type { PlacementCause } from "../../base/metrics/cause-facts.ts";
+import { capitalised, listText, subjectText } from "../../base/words.ts";
 import {
   type ApplicationModel,
   type Quorum,
   quorumOf,
   ROLES,
-} from "../../cluster/applications/rules/model.js";
-import { isScalable } from "../../kube/rules/workload-kinds.js";
-import { fieldOfRoot } from "../../outages/diagnosis/blame.js";
-import { rootOfLoss } from "../../outages/diagnosis/diagnose.js";
-import type { Root } from "../../outages/diagnosis/types.js";
-import { causeText, rootText } from "../../report/phrases/roots.js";
-import type { TopologyNode } from "../../topology/topology.js";
-import type { Explanation, Impact, Outage } from "../rules/rule.js";
-import { isHit } from "../trials/measure.js";
-import { zoneOf } from "../trials/setup.js";
-import { autoscalerOf, exclusiveClaims, initialPods, podsOf, templateOf } from "./workload-facts.js";
+} from "../../cluster/applications/rules/model.ts";
+import { isScalable } from "../../kube/rules/workload-kinds.ts";
+import { fieldOfRoot } from "../../outages/diagnosis/blame.ts";
+import { rootOfLoss } from "../../outages/diagnosis/diagnose.ts";
+import type { Root } from "../../outages/diagnosis/types.ts";
+import { causeText, rootText } from "../../report/phrases/roots.ts";
+import type { TopologyNode } from "../../topology/topology.ts";
+import type { Explanation, Impact, Outage } from "../rules/rule.ts";
+import { isHit } from "../trials/measure.ts";
+import { zoneOf } from "../trials/setup.ts";
+import { autoscalerOf, exclusiveClaims, initialPods, podsOf, templateOf } from "./workload-facts.ts";
 
 /** The pods whose loss took a Service down. */
 export interface Loss {

@@ -1,12 +1,12 @@
 /** Facts about Pending pods that several rules read. */
-import { NO_REASONS, type ReasonCode } from "../../base/metrics/pending-reasons.js";
-import type { PodRow } from "../../base/metrics/replication.js";
-import type { Micros } from "../../base/units/time.js";
-import { conditionsDuring, diagnosePending, refusalsToScale } from "../../outages/diagnosis/diagnose.js";
-import { chainText } from "../../report/phrases/roots.js";
-import type { Explanation, Impact } from "../rules/rule.js";
-import { podsAt } from "../trials/setup.js";
-import type { TrialRun } from "../trials/simulator.js";
+import { NO_REASONS, type ReasonCode } from "../../base/metrics/pending-reasons.ts";
+import type { PodRow } from "../../base/metrics/replication.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { conditionsDuring, diagnosePending, refusalsToScale } from "../../outages/diagnosis/diagnose.ts";
+import { chainText } from "../../report/phrases/roots.ts";
+import type { Explanation, Impact } from "../rules/rule.ts";
+import { podsAt } from "../trials/setup.ts";
+import type { TrialRun } from "../trials/simulator.ts";
 
 const PLACEMENT_RULES: readonly ReasonCode[] = [
   "spread",

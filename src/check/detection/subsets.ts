@@ -2,14 +2,14 @@
  * Finds the outages of the subsets among which a mesh splits a Service's requests. Such an outage fails only the
  * subset's fraction of the requests, so the Service's success rate does not tell it from a dip. The causes do.
  */
-import type { CauseRow } from "../../base/metrics/causes.js";
-import { percentText } from "../../base/metrics/metric-text.js";
-import type { MeshDestinationModel } from "../../cluster/model/mesh.js";
-import type { DiagnosedPeriod } from "../../outages/diagnosis/types.js";
-import type { Impact } from "../rules/rule.js";
-import { causesBetween } from "../trials/causes.js";
-import { inSeconds } from "../trials/measure.js";
-import type { TrialTarget } from "../trials/setup.js";
+import type { CauseRow } from "../../base/metrics/causes.ts";
+import { percentText } from "../../base/metrics/metric-text.ts";
+import type { MeshDestinationModel } from "../../cluster/model/mesh.ts";
+import type { DiagnosedPeriod } from "../../outages/diagnosis/types.ts";
+import type { Impact } from "../rules/rule.ts";
+import { causesBetween } from "../trials/causes.ts";
+import { inSeconds } from "../trials/measure.ts";
+import type { TrialTarget } from "../trials/setup.ts";
 
 export interface SubsetOutage {
   /** The trial as if the destination were the whole Service. */

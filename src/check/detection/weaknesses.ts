@@ -1,23 +1,23 @@
 /** Decides whether the outcome of a trial is a finding, how severe it is, and which rule explains it. */
-import type { Severity } from "../../base/check/result.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { ROLES } from "../../cluster/applications/rules/model.js";
-import { longestBootUs } from "../../cluster/failures/node-repairs.js";
-import { quantile, type Variate } from "../../engine/variates.js";
-import { diagnoseOutage } from "../../outages/diagnosis/diagnose.js";
-import { nodeRepairIn, roundedStages } from "../../outages/diagnosis/stages.js";
-import type { DiagnosedPeriod, OutageDiagnosis } from "../../outages/diagnosis/types.js";
-import { outageText } from "../../report/phrases/stages.js";
-import { leaderLossUs, removalUs } from "../../scenario/applications/describe.js";
-import { detectAll, detectFirst } from "../rules/list.js";
-import type { ClusterImpact, Impact } from "../rules/rule.js";
-import { downPeriods, FIGURE_STEP_US } from "../trials/measure.js";
-import type { Symptom, Weakness } from "../trials/types.js";
-import { workerOutage } from "../trials/workers.js";
-import { detectionTimeUs, FAILOVER_QUANTILE } from "./detection-time.js";
-import { isChange } from "./outages.js";
-import { routeSentence, type SubsetOutage, subsetOutages } from "./subsets.js";
+import type { Severity } from "../../base/check/result.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { ROLES } from "../../cluster/applications/rules/model.ts";
+import { longestBootUs } from "../../cluster/failures/node-repairs.ts";
+import { quantile, type Variate } from "../../engine/variates.ts";
+import { diagnoseOutage } from "../../outages/diagnosis/diagnose.ts";
+import { nodeRepairIn, roundedStages } from "../../outages/diagnosis/stages.ts";
+import type { DiagnosedPeriod, OutageDiagnosis } from "../../outages/diagnosis/types.ts";
+import { outageText } from "../../report/phrases/stages.ts";
+import { leaderLossUs, removalUs } from "../../scenario/applications/describe.ts";
+import { detectAll, detectFirst } from "../rules/list.ts";
+import type { ClusterImpact, Impact } from "../rules/rule.ts";
+import { downPeriods, FIGURE_STEP_US } from "../trials/measure.ts";
+import type { Symptom, Weakness } from "../trials/types.ts";
+import { workerOutage } from "../trials/workers.ts";
+import { detectionTimeUs, FAILOVER_QUANTILE } from "./detection-time.ts";
+import { isChange } from "./outages.ts";
+import { routeSentence, type SubsetOutage, subsetOutages } from "./subsets.ts";
 
 /**
  * A shorter outage is the time that endpoints need to reach the proxies. It is often just over kube-proxy's

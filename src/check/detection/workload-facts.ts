@@ -1,12 +1,12 @@
 /** Facts about a workload that explain why a trial harmed it. */
-import type { PodRow } from "../../base/metrics/replication.js";
-import type { ConstrainedPod } from "../../cluster/results/placement.js";
-import { emptyPodSpec, type PodSpec } from "../../kube/api/pods.js";
-import type { ClaimSpec } from "../../kube/api/storage.js";
-import { isWorkload, podSpecOf, scaleTargetOf, subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { Impact } from "../rules/rule.js";
-import { isHit } from "../trials/measure.js";
-import { startedAt, type TrialSetup } from "../trials/setup.js";
+import type { PodRow } from "../../base/metrics/replication.ts";
+import type { ConstrainedPod } from "../../cluster/results/placement.ts";
+import { emptyPodSpec, type PodSpec } from "../../kube/api/pods.ts";
+import type { ClaimSpec } from "../../kube/api/storage.ts";
+import { isWorkload, podSpecOf, scaleTargetOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { Impact } from "../rules/rule.ts";
+import { isHit } from "../trials/measure.ts";
+import { startedAt, type TrialSetup } from "../trials/setup.ts";
 
 export function specOf({ workloads }: TrialSetup, workload: string): PodSpec {
   const object = workloads.get(workload);

@@ -1,20 +1,20 @@
 /** Moves the findings and fixes of rendered objects to the values, overlays and bases that people edit. */
-import type { Finding } from "../../base/check/result.js";
-import type { EditedFile } from "../../remedies/manifests/in-place.js";
-import type { Change } from "../../remedies/workloads/candidates.js";
-import type { MissedProduction } from "../../repository/discovery/missed-production.js";
-import { outcomesOf } from "../../repository/fixes/added-budgets.js";
-import { type Need, type Origin, type Place, together } from "../../repository/fixes/origins.js";
-import { type PlacedWrites, place, type Wish, writesOf } from "../../repository/fixes/placement.js";
-import type { SourceFiles } from "../../repository/fixes/source-files.js";
-import { trace } from "../../repository/fixes/trace.js";
-import { lineageOf, type Verify, verifier } from "../../repository/fixes/verify.js";
-import { RenderedObjects } from "../../repository/fixes/wishes.js";
-import { remembered } from "../../repository/render/repository-files.js";
-import type { RenderedRepository } from "../../repository/repository.js";
-import type { EditedTexts, Environment, Render } from "../../repository/types.js";
-import type { CheckOutput } from "../check.js";
-import { changesOf } from "./search.js";
+import type { Finding } from "../../base/check/result.ts";
+import type { EditedFile } from "../../remedies/manifests/in-place.ts";
+import type { Change } from "../../remedies/workloads/candidates.ts";
+import type { MissedProduction } from "../../repository/discovery/missed-production.ts";
+import { outcomesOf } from "../../repository/fixes/added-budgets.ts";
+import { type Need, type Origin, type Place, together } from "../../repository/fixes/origins.ts";
+import { type PlacedWrites, place, type Wish, writesOf } from "../../repository/fixes/placement.ts";
+import type { SourceFiles } from "../../repository/fixes/source-files.ts";
+import { trace } from "../../repository/fixes/trace.ts";
+import { lineageOf, type Verify, verifier } from "../../repository/fixes/verify.ts";
+import { RenderedObjects } from "../../repository/fixes/wishes.ts";
+import { remembered } from "../../repository/render/repository-files.ts";
+import type { RenderedRepository } from "../../repository/repository.ts";
+import type { EditedTexts, Environment, Render } from "../../repository/types.ts";
+import type { CheckOutput } from "../check.ts";
+import { changesOf } from "./search.ts";
 
 export interface FixedSources {
   /** For each environment's name. */

@@ -2,9 +2,9 @@
  * Checks the fixes of all lanes together. A lane sees only the findings of its own workloads, but its fix can harm
  * others, for example by using up the spare capacity or a quota.
  */
-import type { Finding } from "../../base/check/result.js";
-import type { AssessedState, Evaluate } from "./rounds.js";
-import { type FixResult, seriousRegressions } from "./search.js";
+import type { Finding } from "../../base/check/result.ts";
+import type { AssessedState, Evaluate } from "./rounds.ts";
+import { type FixResult, seriousRegressions } from "./search.ts";
 
 /** After this many assessments, a group that does harm is dropped as a whole instead of being halved again. */
 const ASSESSMENTS_MAX = 32;

@@ -1,23 +1,23 @@
 /** Puts the results of the search into words and figures. */
 
-import { outlastsRepair } from "../../base/check/recovery.js";
-import { type Figures, type Finding, type Fix, NO_HARM } from "../../base/check/result.js";
-import { percentText } from "../../base/metrics/metric-text.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { counted } from "../../base/text-table.js";
-import { secondsText } from "../../base/units/duration-text.js";
-import { listText, nameText } from "../../base/words.js";
-import { addedResources } from "../../remedies/manifests/added-resources.js";
-import type { Manifests } from "../../remedies/manifests/targets.js";
-import { questionText } from "../../remedies/safety.js";
-import type { Change } from "../../remedies/workloads/candidates.js";
-import { questionsOf } from "../../remedies/workloads/candidates.js";
-import { patchText } from "../../repository/fixes/kustomize-patches.js";
-import { worstOfEachKind } from "../findings.js";
-import { ruleOf } from "../rules/list.js";
-import type { CheckAssessment } from "../types.js";
-import { worsening } from "../worsening.js";
-import { editsOf } from "./rounds.js";
+import { outlastsRepair } from "../../base/check/recovery.ts";
+import { type Figures, type Finding, type Fix, NO_HARM } from "../../base/check/result.ts";
+import { percentText } from "../../base/metrics/metric-text.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { counted } from "../../base/text-table.ts";
+import { secondsText } from "../../base/units/duration-text.ts";
+import { listText, nameText } from "../../base/words.ts";
+import { addedResources } from "../../remedies/manifests/added-resources.ts";
+import type { Manifests } from "../../remedies/manifests/targets.ts";
+import { questionText } from "../../remedies/safety.ts";
+import type { Change } from "../../remedies/workloads/candidates.ts";
+import { questionsOf } from "../../remedies/workloads/candidates.ts";
+import { patchText } from "../../repository/fixes/kustomize-patches.ts";
+import { worstOfEachKind } from "../findings.ts";
+import { ruleOf } from "../rules/list.ts";
+import type { CheckAssessment } from "../types.ts";
+import { worsening } from "../worsening.ts";
+import { editsOf } from "./rounds.ts";
 import {
   changesOf,
   type Failure,
@@ -25,10 +25,10 @@ import {
   type Rejection,
   type Solution,
   type State,
-} from "./search.js";
-import type { SpareNodes } from "./spare-nodes.js";
-import type { Stage } from "./stages.js";
-import { treatmentOf } from "./treatments.js";
+} from "./search.ts";
+import type { SpareNodes } from "./spare-nodes.ts";
+import type { Stage } from "./stages.ts";
+import { treatmentOf } from "./treatments.ts";
 
 export function describeFix(
   finding: Finding,

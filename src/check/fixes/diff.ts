@@ -3,14 +3,14 @@
  * lines, and a changed line shows only the words of the fields that are simulated.
  */
 import { structuredPatch } from "diff";
-import { decodeText } from "../../base/units/text.js";
-import { Problems } from "../../kube/read/problems.js";
-import { reducedManifest } from "../../kube/read/reduce/reduce.js";
-import { readManifestYaml } from "../../kube/read/yaml-reader.js";
-import { WORD, wordsOf } from "../../remedies/manifests/credentials.js";
-import { WrittenObjects } from "../../remedies/manifests/edits.js";
-import type { EditedFile } from "../../remedies/manifests/in-place.js";
-import { rangeText } from "../../remedies/patch/unified-diff.js";
+import { decodeText } from "../../base/units/text.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { reducedManifest } from "../../kube/read/reduce/reduce.ts";
+import { readManifestYaml } from "../../kube/read/yaml-reader.ts";
+import { WORD, wordsOf } from "../../remedies/manifests/credentials.ts";
+import { WrittenObjects } from "../../remedies/manifests/edits.ts";
+import type { EditedFile } from "../../remedies/manifests/in-place.ts";
+import { rangeText } from "../../remedies/patch/unified-diff.ts";
 
 /** The dash of a list item, the line between two documents, and the start of a literal block or a comment. */
 const MARKERS = ["-", "---", "|", "#"];

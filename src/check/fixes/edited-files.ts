@@ -1,12 +1,12 @@
 /** Writes the fixes of a check into the user's own files. */
 import { closeSync, ftruncateSync, openSync, readFileSync, rmSync, statSync, writeSync } from "node:fs";
-import { decodeText } from "../../base/units/text.js";
-import { isSystemError, unlessSystemError } from "../../experiments/results/system-errors.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import { type TextFile, withTexts } from "../../kube/read/texts.js";
-import type { YamlDocument } from "../../kube/read/yaml-document.js";
-import type { Edit } from "../../remedies/manifests/edits.js";
-import { type EditedFile, editInPlace, type InPlaceResult } from "../../remedies/manifests/in-place.js";
+import { decodeText } from "../../base/units/text.ts";
+import { isSystemError, unlessSystemError } from "../../experiments/results/system-errors.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import { type TextFile, withTexts } from "../../kube/read/texts.ts";
+import type { YamlDocument } from "../../kube/read/yaml-document.ts";
+import type { Edit } from "../../remedies/manifests/edits.ts";
+import { type EditedFile, editInPlace, type InPlaceResult } from "../../remedies/manifests/in-place.ts";
 
 export interface PlannedEdits extends InPlaceResult {
   /** Reads the input as it will be once the files have been written. */

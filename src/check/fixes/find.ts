@@ -1,19 +1,19 @@
 /** Finds a simulated fix for each finding, or says why there is none. */
-import type { Finding, Fix } from "../../base/check/result.js";
-import { nameText } from "../../base/words.js";
-import type { TextFile } from "../../kube/read/texts.js";
-import { type Edit, editedObject, type WrittenObjects } from "../../remedies/manifests/edits.js";
-import type { Change } from "../../remedies/workloads/candidates.js";
-import { generatedText } from "../../repository/fixes/generated-files.js";
-import type { Assess, CheckAssessment, CheckInput } from "../types.js";
-import { describeFailure, describeFix, describeSpareNodes } from "./describe.js";
-import { kustomizeFiles } from "./kustomize.js";
-import { type Obstacles, type Revisions, type WritableFixes, writableFixes } from "./partial.js";
-import { editsOf, evaluator } from "./rounds.js";
-import { noFailure } from "./search.js";
-import { findSpareNodes } from "./spare-nodes.js";
-import { type Stage, searchInStages } from "./stages.js";
-import { needsUser, treatmentOf } from "./treatments.js";
+import type { Finding, Fix } from "../../base/check/result.ts";
+import { nameText } from "../../base/words.ts";
+import type { TextFile } from "../../kube/read/texts.ts";
+import { type Edit, editedObject, type WrittenObjects } from "../../remedies/manifests/edits.ts";
+import type { Change } from "../../remedies/workloads/candidates.ts";
+import { generatedText } from "../../repository/fixes/generated-files.ts";
+import type { Assess, CheckAssessment, CheckInput } from "../types.ts";
+import { describeFailure, describeFix, describeSpareNodes } from "./describe.ts";
+import { kustomizeFiles } from "./kustomize.ts";
+import { type Obstacles, type Revisions, type WritableFixes, writableFixes } from "./partial.ts";
+import { editsOf, evaluator } from "./rounds.ts";
+import { noFailure } from "./search.ts";
+import { findSpareNodes } from "./spare-nodes.ts";
+import { type Stage, searchInStages } from "./stages.ts";
+import { needsUser, treatmentOf } from "./treatments.ts";
 
 export interface FixOptions {
   /** The results folder, for the commands in the README of the patches. */

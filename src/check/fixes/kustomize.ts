@@ -1,12 +1,12 @@
 /** Writes the fixes as the folder `fixes`, with a kustomize component and instructions. */
-import { quoted } from "../../base/shell-word.js";
-import { valueAt } from "../../base/units/plain-data.js";
-import { componentYaml } from "../../kube/read/kustomize-component.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import type { TextFile } from "../../kube/read/texts.js";
-import { writeYaml } from "../../kube/read/yaml.js";
-import type { ObjectChange } from "../../remedies/manifests/edits.js";
-import { patchOf } from "../../repository/fixes/kustomize-patches.js";
+import { quoted } from "../../base/shell-word.ts";
+import { valueAt } from "../../base/units/plain-data.ts";
+import { componentYaml } from "../../kube/read/kustomize-component.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import type { TextFile } from "../../kube/read/texts.ts";
+import { writeYaml } from "../../kube/read/yaml.ts";
+import type { ObjectChange } from "../../remedies/manifests/edits.ts";
+import { patchOf } from "../../repository/fixes/kustomize-patches.ts";
 
 /** The user supplies this file. The check does not write it, because whole objects can hold credentials. */
 export const ORIGINAL_FILE = "fixes/original.yaml";

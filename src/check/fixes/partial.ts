@@ -2,13 +2,13 @@
  * Some changes cannot be written, for example because a chart has no value for them. The others have been simulated
  * only together with those, so they are simulated again by themselves, and kept only if they still help.
  */
-import type { Finding, Fix } from "../../base/check/result.js";
-import type { Change } from "../../remedies/workloads/candidates.js";
-import { worsening } from "../worsening.js";
-import { describeFix, summaryOf } from "./describe.js";
-import type { AssessedState, Evaluate } from "./rounds.js";
-import { changesOf, isMitigated, seriousRegressions } from "./search.js";
-import type { Stage } from "./stages.js";
+import type { Finding, Fix } from "../../base/check/result.ts";
+import type { Change } from "../../remedies/workloads/candidates.ts";
+import { worsening } from "../worsening.ts";
+import { describeFix, summaryOf } from "./describe.ts";
+import type { AssessedState, Evaluate } from "./rounds.ts";
+import { changesOf, isMitigated, seriousRegressions } from "./search.ts";
+import type { Stage } from "./stages.ts";
 
 /** For each change that cannot be written, why not and where to make it instead, in full sentences if known. */
 export type Obstacles = ReadonlyMap<Change, string>;

@@ -2,16 +2,16 @@
  * Runs the searches for fixes side by side. Findings that concern the same objects form a lane, in which they are fixed
  * one after another. Each round simulates the next candidate of every lane in one assessment.
  */
-import type { Finding } from "../../base/check/result.js";
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { applyEdits, changesPods, type Edit } from "../../remedies/manifests/edits.js";
-import { Manifests } from "../../remedies/manifests/targets.js";
-import type { Change } from "../../remedies/workloads/candidates.js";
-import type { SlowStart } from "../trials/types.js";
-import type { Assess, CheckAssessment, CheckInput } from "../types.js";
-import type { FixResult, Search, State } from "./search.js";
-import { needsUser, workloadsThatNodesMayHelp } from "./treatments.js";
+import type { Finding } from "../../base/check/result.ts";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { applyEdits, changesPods, type Edit } from "../../remedies/manifests/edits.ts";
+import { Manifests } from "../../remedies/manifests/targets.ts";
+import type { Change } from "../../remedies/workloads/candidates.ts";
+import type { SlowStart } from "../trials/types.ts";
+import type { Assess, CheckAssessment, CheckInput } from "../types.ts";
+import type { FixResult, Search, State } from "./search.ts";
+import { needsUser, workloadsThatNodesMayHelp } from "./treatments.ts";
 
 /** The input with some changes applied, and all its findings. */
 export interface AssessedState extends State {

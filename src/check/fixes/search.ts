@@ -5,20 +5,20 @@
  * can therefore run many searches side by side, and answer all of them with one assessment.
  */
 
-import { type Finding, SEVERITIES } from "../../base/check/result.js";
-import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
-import type { Manifests } from "../../remedies/manifests/targets.js";
-import { mayWrite } from "../../remedies/safety.js";
+import { type Finding, SEVERITIES } from "../../base/check/result.ts";
+import { isClearlyLower } from "../../experiments/statistics/clearly-better.ts";
+import type { Manifests } from "../../remedies/manifests/targets.ts";
+import { mayWrite } from "../../remedies/safety.ts";
 import {
   type Change,
   questionsOf,
   type RemedyCombination,
   stepsOf,
-} from "../../remedies/workloads/candidates.js";
-import type { ClusterTraits } from "../../remedies/workloads/remedy.js";
-import { ruleOf } from "../rules/list.js";
-import { worsening } from "../worsening.js";
-import { treatmentOf } from "./treatments.js";
+} from "../../remedies/workloads/candidates.ts";
+import type { ClusterTraits } from "../../remedies/workloads/remedy.ts";
+import { ruleOf } from "../rules/list.ts";
+import { worsening } from "../worsening.ts";
+import { treatmentOf } from "./treatments.ts";
 
 /**
  * How often a change may be extended to remove a finding that it brings itself. A second replica can need a stricter

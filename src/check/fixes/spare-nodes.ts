@@ -1,8 +1,8 @@
 /** Finds how many more nodes remove a finding that no change to the manifests removes. */
-import type { Finding } from "../../base/check/result.js";
-import { type AssessedState, type Evaluate, usesExcerpts } from "./rounds.js";
-import { regressions } from "./search.js";
-import { treatmentOf, workloadsThatNodesMayHelp } from "./treatments.js";
+import type { Finding } from "../../base/check/result.ts";
+import { type AssessedState, type Evaluate, usesExcerpts } from "./rounds.ts";
+import { regressions } from "./search.ts";
+import { treatmentOf, workloadsThatNodesMayHelp } from "./treatments.ts";
 
 export interface SpareNodes {
   readonly perZone: number;

@@ -3,12 +3,12 @@
  * ones or all, and both sets have been simulated together.
  */
 
-import type { Finding } from "../../base/check/result.js";
-import { mayWrite } from "../../remedies/safety.js";
-import { questionsOf } from "../../remedies/workloads/candidates.js";
-import { combine } from "./combine.js";
-import { type AssessedState, type Evaluate, focusOfLanes, lanesOf, runSearches } from "./rounds.js";
-import { changesOf, type Failure, type FixResult, fixInTurn, noFailure, type Solution } from "./search.js";
+import type { Finding } from "../../base/check/result.ts";
+import { mayWrite } from "../../remedies/safety.ts";
+import { questionsOf } from "../../remedies/workloads/candidates.ts";
+import { combine } from "./combine.ts";
+import { type AssessedState, type Evaluate, focusOfLanes, lanesOf, runSearches } from "./rounds.ts";
+import { changesOf, type Failure, type FixResult, fixInTurn, noFailure, type Solution } from "./search.ts";
 
 /** The most dropped lanes that are searched again. Each of their candidates then needs an assessment of its own. */
 const RETRIED_LANES_MAX = 3;

@@ -1,11 +1,11 @@
 /** Looks up the remedies for a finding. */
 
-import type { Finding } from "../../base/check/result.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { capitalised } from "../../base/words.js";
-import { lateBindingAdvice } from "../../remedies/list/rejections.js";
-import { ruleOf } from "../rules/list.js";
-import type { Treatment } from "../rules/rule.js";
+import type { Finding } from "../../base/check/result.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { capitalised } from "../../base/words.ts";
+import { lateBindingAdvice } from "../../remedies/list/rejections.ts";
+import { ruleOf } from "../rules/list.ts";
+import type { Treatment } from "../rules/rule.ts";
 
 /** Neither more replicas nor a spread helps a workload that already lacks pods. */
 const MISSING_PODS: Treatment = {

@@ -2,26 +2,26 @@
  * Decides from the input whether a Service or worker is auxiliary. A wrong "auxiliary" hides an outage, so any sign of
  * a user outweighs the evidence.
  */
-import type { Importance } from "../../base/check/result.js";
-import { parseSubject, qualifiedName } from "../../base/metrics/subject.js";
-import type { Container } from "../../kube/api/containers.js";
-import { isProxyContainer } from "../../kube/api/meshes.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { PodSpec } from "../../kube/api/pods.js";
-import type { ServicePort } from "../../kube/api/services.js";
-import type { YamlDocument } from "../../kube/read/yaml-document.js";
+import type { Importance } from "../../base/check/result.ts";
+import { parseSubject, qualifiedName } from "../../base/metrics/subject.ts";
+import type { Container } from "../../kube/api/containers.ts";
+import { isProxyContainer } from "../../kube/api/meshes.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
+import type { ServicePort } from "../../kube/api/services.ts";
+import type { YamlDocument } from "../../kube/read/yaml-document.ts";
 import {
   isMetricsPort,
   METRICS_PROXY,
   type ServiceClients,
   serviceClients,
-} from "../../kube/rules/service-clients.js";
-import { targetContainer } from "../../kube/rules/target-ports.js";
-import { isWorkload, podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { imageName } from "../../scenario/applications/data-stores.js";
-import type { CheckedCluster } from "../cluster.js";
-import type { Grouping } from "../groups.js";
-import { type Use, usesByService } from "./users.js";
+} from "../../kube/rules/service-clients.ts";
+import { targetContainer } from "../../kube/rules/target-ports.ts";
+import { isWorkload, podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { imageName } from "../../scenario/applications/data-stores.ts";
+import type { CheckedCluster } from "../cluster.ts";
+import type { Grouping } from "../groups.ts";
+import { type Use, usesByService } from "./users.ts";
 
 const HEALTH_PORT =
   /^(?:(?:https?|tcp)-)?(?:health(?:z|-?check)?|live(?:z|ness)|read(?:yz|iness)|probes?|pprof|debug|diag(?:nostics?)?)(?:-?(?:port|probe))?$/;

@@ -1,11 +1,11 @@
 /** Reads the importance that the user states, in seatrial.yaml or in an annotation. */
-import { IMPORTANCE_LEVELS, type Importance, type Location } from "../../base/check/result.js";
-import { namePattern } from "../../base/name-pattern.js";
-import type { Field } from "../../kube/read/field.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { ownerFinder } from "../../remedies/manifests/owners.js";
-import type { CheckedCluster } from "../cluster.js";
-import type { StatedImportance } from "../types.js";
+import { IMPORTANCE_LEVELS, type Importance, type Location } from "../../base/check/result.ts";
+import { namePattern } from "../../base/name-pattern.ts";
+import type { Field } from "../../kube/read/field.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { ownerFinder } from "../../remedies/manifests/owners.ts";
+import type { CheckedCluster } from "../cluster.ts";
+import type { StatedImportance } from "../types.ts";
 
 export const ANNOTATION_IMPORTANCE = "seatrial.dev/importance";
 /** Many charts have a value only for the annotations of their pods. */

@@ -1,19 +1,19 @@
 /** Finds what in the input uses a Service, including the objects and callers that the simulation leaves out. */
 
-import { withNamespace } from "../../base/metrics/subject.js";
-import { isMapping, listAt, valueAt } from "../../base/units/plain-data.js";
-import type { WorkloadObject } from "../../kube/api/workloads.js";
-import { Field } from "../../kube/read/field.js";
-import { Problems } from "../../kube/read/problems.js";
-import type { YamlDocument } from "../../kube/read/yaml-document.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { textAt } from "../../repository/deployers/context.js";
-import { addressesIn } from "../../scenario/evidence/addresses.js";
-import { runs, TELEMETRY_KEY } from "../../scenario/evidence/infer-calls.js";
-import { serviceGraph } from "../../scenario/evidence/service-graph.js";
-import { fullReference } from "../../scenario/scalars.js";
-import type { CheckedCluster } from "../cluster.js";
-import { manifestsIn } from "../unread.js";
+import { withNamespace } from "../../base/metrics/subject.ts";
+import { isMapping, listAt, valueAt } from "../../base/units/plain-data.ts";
+import type { WorkloadObject } from "../../kube/api/workloads.ts";
+import { Field } from "../../kube/read/field.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import type { YamlDocument } from "../../kube/read/yaml-document.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { textAt } from "../../repository/deployers/context.ts";
+import { addressesIn } from "../../scenario/evidence/addresses.ts";
+import { runs, TELEMETRY_KEY } from "../../scenario/evidence/infer-calls.ts";
+import { serviceGraph } from "../../scenario/evidence/service-graph.ts";
+import { fullReference } from "../../scenario/scalars.ts";
+import type { CheckedCluster } from "../cluster.ts";
+import { manifestsIn } from "../unread.ts";
 
 export interface Use {
   readonly service: string;

@@ -2,14 +2,14 @@
  * Lowers the severity of the outages that no user notices. The trials rate an outage by its length alone. Without
  * evidence or a statement of the user, the outage of a Service keeps that severity.
  */
-import type { Importance, Severity } from "../../base/check/result.js";
-import { isAtLeast } from "../../base/check/review.js";
-import type { CheckedCluster } from "../cluster.js";
-import type { Grouping } from "../groups.js";
-import type { Defect, Symptom } from "../trials/types.js";
-import type { CheckInput } from "../types.js";
-import { Evidence } from "./evidence.js";
-import { statedFinder } from "./stated.js";
+import type { Importance, Severity } from "../../base/check/result.ts";
+import { isAtLeast } from "../../base/check/review.ts";
+import type { CheckedCluster } from "../cluster.ts";
+import type { Grouping } from "../groups.ts";
+import type { Defect, Symptom } from "../trials/types.ts";
+import type { CheckInput } from "../types.ts";
+import { Evidence } from "./evidence.ts";
+import { statedFinder } from "./stated.ts";
 
 export type Weigh = <Found extends Symptom | Defect>(symptom: Found) => Found;
 

@@ -4,21 +4,21 @@
  * render, and because their names must be the ones that later checks see.
  */
 import { posix } from "node:path";
-import { present } from "../../base/assert.js";
-import { BadInput, stopOnErrors, type Warn } from "../../experiments/input/bad-input.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import { Problems } from "../../kube/read/problems.js";
-import { withTexts } from "../../kube/read/texts.js";
-import { partName } from "../../repository/exclusions.js";
-import { rootOf } from "../../repository/fixes/verify.js";
-import { isAmong } from "../../repository/given-sources.js";
-import type { Release } from "../../repository/types.js";
-import { type CheckConfig, NO_CONFIG, readCheckConfig } from "../config.js";
-import { type OpenedEnvironments, type OpenOptions, openEnvironments } from "../open-environments.js";
-import { guessImportance } from "./importance.js";
-import { guessEnvironment } from "./production.js";
-import { guessSources } from "./sources.js";
-import { type Guesses, settingsText } from "./text.js";
+import { present } from "../../base/assert.ts";
+import { BadInput, stopOnErrors, type Warn } from "../../experiments/input/bad-input.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { withTexts } from "../../kube/read/texts.ts";
+import { partName } from "../../repository/exclusions.ts";
+import { rootOf } from "../../repository/fixes/verify.ts";
+import { isAmong } from "../../repository/given-sources.ts";
+import type { Release } from "../../repository/types.ts";
+import { type CheckConfig, NO_CONFIG, readCheckConfig } from "../config.ts";
+import { type OpenedEnvironments, type OpenOptions, openEnvironments } from "../open-environments.ts";
+import { guessImportance } from "./importance.ts";
+import { guessEnvironment } from "./production.ts";
+import { guessSources } from "./sources.ts";
+import { type Guesses, settingsText } from "./text.ts";
 
 export type GuessOptions = Omit<OpenOptions, "config"> & {
   /** Where the settings will be written. */

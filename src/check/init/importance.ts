@@ -1,15 +1,15 @@
 /** Proposes an importance for each Service, from the same evidence that a check without settings uses. */
-import type { Importance, ImportanceLevel } from "../../base/check/result.js";
-import { sortTexts } from "../../base/units/lists.js";
-import { capitalised, subjectText } from "../../base/words.js";
-import { BadInput, type Warn } from "../../experiments/input/bad-input.js";
-import { describeCluster } from "../cluster.js";
-import { groupsOf } from "../groups.js";
-import { Evidence } from "../importance/evidence.js";
-import { statedFinder } from "../importance/stated.js";
-import { EVIDENCE_CLAUSES } from "../importance/text.js";
-import type { EnvironmentInput } from "../open-environments.js";
-import type { CheckInput } from "../types.js";
+import type { Importance, ImportanceLevel } from "../../base/check/result.ts";
+import { sortTexts } from "../../base/units/lists.ts";
+import { capitalised, subjectText } from "../../base/words.ts";
+import { BadInput, type Warn } from "../../experiments/input/bad-input.ts";
+import { describeCluster } from "../cluster.ts";
+import { groupsOf } from "../groups.ts";
+import { Evidence } from "../importance/evidence.ts";
+import { statedFinder } from "../importance/stated.ts";
+import { EVIDENCE_CLAUSES } from "../importance/text.ts";
+import type { EnvironmentInput } from "../open-environments.ts";
+import type { CheckInput } from "../types.ts";
 
 export interface GuessedImportance {
   readonly of: string;

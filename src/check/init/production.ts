@@ -1,7 +1,7 @@
 /** Says for each environment whether it looks like production, and why. */
-import { PRODUCTION } from "../../base/check/production-name.js";
-import type { Exclusion } from "../../base/check/review.js";
-import type { EnvironmentInput } from "../open-environments.js";
+import { PRODUCTION } from "../../base/check/production-name.ts";
+import type { Exclusion } from "../../base/check/review.ts";
+import type { EnvironmentInput } from "../open-environments.ts";
 
 export interface GuessedEnvironment {
   readonly name: string;

@@ -1,22 +1,22 @@
 /** Turns the sources that a check has found into the entries of `spec.sources`. */
 import { posix } from "node:path";
-import { counted } from "../../base/text-table.js";
-import { sortTexts } from "../../base/units/lists.js";
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import { listText } from "../../base/words.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import { expandPaths } from "../../kube/read/files.js";
-import { Problems } from "../../kube/read/problems.js";
-import { completedValues } from "../../repository/completed-values.js";
-import { valuesFilesIn } from "../../repository/discovery/chart-roots.js";
-import { environmentOfPath } from "../../repository/discovery/names.js";
-import { isOtherJson, normalised } from "../../repository/discovery/scan.js";
-import { hasOtherStage } from "../../repository/discovery/stages.js";
-import { commonFolder } from "../../repository/discovery/walk.js";
-import { rootOf } from "../../repository/fixes/verify.js";
-import { isAmong } from "../../repository/given-sources.js";
-import type { Release, Rendered, Repository, Source } from "../../repository/types.js";
-import type { WrittenSource } from "../../scenario/schema/check-sources.js";
+import { counted } from "../../base/text-table.ts";
+import { sortTexts } from "../../base/units/lists.ts";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import { listText } from "../../base/words.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import { expandPaths } from "../../kube/read/files.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { completedValues } from "../../repository/completed-values.ts";
+import { valuesFilesIn } from "../../repository/discovery/chart-roots.ts";
+import { environmentOfPath } from "../../repository/discovery/names.ts";
+import { isOtherJson, normalised } from "../../repository/discovery/scan.ts";
+import { hasOtherStage } from "../../repository/discovery/stages.ts";
+import { commonFolder } from "../../repository/discovery/walk.ts";
+import { rootOf } from "../../repository/fixes/verify.ts";
+import { isAmong } from "../../repository/given-sources.ts";
+import type { Release, Rendered, Repository, Source } from "../../repository/types.ts";
+import type { WrittenSource } from "../../scenario/schema/check-sources.ts";
 
 export interface GuessedSource {
   readonly root: Release;

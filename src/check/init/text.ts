@@ -1,10 +1,10 @@
 /** Writes the guesses of `seatrial check --init` as a seatrial.yaml, with the reason for each in a comment. */
 
-import type { Omission } from "../../base/problem.js";
-import { writeYaml } from "../../kube/read/yaml.js";
-import type { GuessedImportance } from "./importance.js";
-import type { GuessedEnvironment } from "./production.js";
-import type { GuessedSource } from "./sources.js";
+import type { Omission } from "../../base/problem.ts";
+import { writeYaml } from "../../kube/read/yaml.ts";
+import type { GuessedImportance } from "./importance.ts";
+import type { GuessedEnvironment } from "./production.ts";
+import type { GuessedSource } from "./sources.ts";
 
 export interface Guesses {
   readonly name: string;

@@ -1,14 +1,14 @@
 /** Reports the pods that a snapshot shows to be broken. No trial is needed, because the harm is already there. */
-import { NO_HARM, type PresentState } from "../../base/check/result.js";
-import { counted } from "../../base/text-table.js";
-import { listText, subjectText } from "../../base/words.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { faultText, TERMINATING, UNSCHEDULABLE } from "../../kube/api/pod-faults.js";
-import { isTerminal, type Pod } from "../../kube/api/pods.js";
-import { controllerKeyOf, missingControllers } from "../../kube/rules/snapshot/controllers.js";
-import { isHealthy } from "../../kube/rules/snapshot/present-state.js";
-import { isScalable, managedBy, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { Budgets } from "../../placement/budgets.js";
+import { NO_HARM, type PresentState } from "../../base/check/result.ts";
+import { counted } from "../../base/text-table.ts";
+import { listText, subjectText } from "../../base/words.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { faultText, TERMINATING, UNSCHEDULABLE } from "../../kube/api/pod-faults.ts";
+import { isTerminal, type Pod } from "../../kube/api/pods.ts";
+import { controllerKeyOf, missingControllers } from "../../kube/rules/snapshot/controllers.ts";
+import { isHealthy } from "../../kube/rules/snapshot/present-state.ts";
+import { isScalable, managedBy, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { Budgets } from "../../placement/budgets.ts";
 import {
   type BrokenPod,
   type BrokenWorkload,
@@ -16,10 +16,10 @@ import {
   NODE_NOT_READY,
   outageTest,
   selects,
-} from "../../remedies/manifests/present-state.js";
-import type { TitleParts } from "../titles.js";
-import type { Defect } from "../trials/types.js";
-import type { Detected, Inspection, Rule } from "./rule.js";
+} from "../../remedies/manifests/present-state.ts";
+import type { TitleParts } from "../titles.ts";
+import type { Defect } from "../trials/types.ts";
+import type { Detected, Inspection, Rule } from "./rule.ts";
 
 export const brokenPods: Rule = {
   summary: "Pods that are broken now",

@@ -2,18 +2,18 @@
  * The simulated upgrade shows the lack of a limit only if it happens to drain the pods' nodes together. Other upgrades
  * and autoscalers can.
  */
-import { counted } from "../../base/text-table.js";
-import { listText, subjectText } from "../../base/words.js";
-import type { PodDisruptionBudget } from "../../kube/api/disruptions.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { allowedDisruptions } from "../../kube/rules/disruption-budgets.js";
-import { ownersOf, type PodSource } from "../../kube/rules/pod-index.js";
-import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { oneAtATime } from "../../remedies/workloads/disruptions.js";
-import { budgetDefect, budgetTitle, limitField, podsOfBudget } from "../detection/budgets.js";
-import { minimumReplicas } from "../groups.js";
-import type { Defect } from "../trials/types.js";
-import type { Detected, Inspection, Rated, Rule } from "./rule.js";
+import { counted } from "../../base/text-table.ts";
+import { listText, subjectText } from "../../base/words.ts";
+import type { PodDisruptionBudget } from "../../kube/api/disruptions.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { allowedDisruptions } from "../../kube/rules/disruption-budgets.ts";
+import { ownersOf, type PodSource } from "../../kube/rules/pod-index.ts";
+import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { oneAtATime } from "../../remedies/workloads/disruptions.ts";
+import { budgetDefect, budgetTitle, limitField, podsOfBudget } from "../detection/budgets.ts";
+import { minimumReplicas } from "../groups.ts";
+import type { Defect } from "../trials/types.ts";
+import type { Detected, Inspection, Rated, Rule } from "./rule.ts";
 
 export const budgetAllowsAll: Rule = {
   summary: "A PodDisruptionBudget that allows the eviction of all replicas",

@@ -1,12 +1,12 @@
-import { listText, subjectText } from "../../base/words.js";
-import type { PodDisruptionBudget } from "../../kube/api/disruptions.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { isManagedByOperator } from "../../kube/rules/operator-managed.js";
-import { keepsRunning, ownersOf, type PodIndex, type PodSource } from "../../kube/rules/pod-index.js";
-import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { budgetDefect, podsOfBudget } from "../detection/budgets.js";
-import type { Defect } from "../trials/types.js";
-import type { Detected, Inspection, Rated, Rule } from "./rule.js";
+import { listText, subjectText } from "../../base/words.ts";
+import type { PodDisruptionBudget } from "../../kube/api/disruptions.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { isManagedByOperator } from "../../kube/rules/operator-managed.ts";
+import { keepsRunning, ownersOf, type PodIndex, type PodSource } from "../../kube/rules/pod-index.ts";
+import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { budgetDefect, podsOfBudget } from "../detection/budgets.ts";
+import type { Defect } from "../trials/types.ts";
+import type { Detected, Inspection, Rated, Rule } from "./rule.ts";
 
 export const budgetWithoutPods: Rule = {
   summary: "A PodDisruptionBudget that selects no pod",

@@ -1,8 +1,8 @@
-import { NO_HARM } from "../../base/check/result.js";
-import { counted } from "../../base/text-table.js";
-import { MINUTE } from "../../base/units/time.js";
-import { listText } from "../../base/words.js";
-import type { ClusterFinding, ClusterImpact, Rule } from "./rule.js";
+import { NO_HARM } from "../../base/check/result.ts";
+import { counted } from "../../base/text-table.ts";
+import { MINUTE } from "../../base/units/time.ts";
+import { listText } from "../../base/words.ts";
+import type { ClusterFinding, ClusterImpact, Rule } from "./rule.ts";
 
 export const controlPlaneLost: Rule = {
   summary: "A control plane that stops when one zone or node fails",

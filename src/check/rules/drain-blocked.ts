@@ -1,17 +1,17 @@
-import { counted } from "../../base/text-table.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { listText, nameText, subjectText } from "../../base/words.js";
-import { DO_NOT_DISRUPT } from "../../kube/api/karpenter.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { candidatesOf } from "../../remedies/workloads/candidates.js";
-import { budgetsOf, budgetTitle, limitField } from "../detection/budgets.js";
-import { newPodProblem } from "../detection/changes.js";
-import { holdupsOf, limitOf, limitSentence } from "../detection/drain-limits.js";
-import { podsOf } from "../detection/workload-facts.js";
-import type { TitleParts } from "../titles.js";
-import { brokenPodsText } from "../trials/broken-pods.js";
-import { ONE_DISRUPTION } from "./examples.js";
-import type { Impact, Rated, Rule } from "./rule.js";
+import { counted } from "../../base/text-table.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { listText, nameText, subjectText } from "../../base/words.ts";
+import { DO_NOT_DISRUPT } from "../../kube/api/karpenter.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { candidatesOf } from "../../remedies/workloads/candidates.ts";
+import { budgetsOf, budgetTitle, limitField } from "../detection/budgets.ts";
+import { newPodProblem } from "../detection/changes.ts";
+import { holdupsOf, limitOf, limitSentence } from "../detection/drain-limits.ts";
+import { podsOf } from "../detection/workload-facts.ts";
+import type { TitleParts } from "../titles.ts";
+import { brokenPodsText } from "../trials/broken-pods.ts";
+import { ONE_DISRUPTION } from "./examples.ts";
+import type { Impact, Rated, Rule } from "./rule.ts";
 
 export const drainBlocked: Rule = {
   summary: "A node drain that never finishes",

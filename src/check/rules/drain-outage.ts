@@ -1,16 +1,16 @@
-import { subjectText } from "../../base/words.js";
-import { allowedDisruptions } from "../../kube/rules/disruption-budgets.js";
-import { isManagedByOperator } from "../../kube/rules/operator-managed.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { candidatesOf } from "../../remedies/workloads/candidates.js";
-import { budgetsOf, budgetTitle, limitField } from "../detection/budgets.js";
-import { causesOfDrops } from "../detection/changes.js";
-import { unluckyOrder } from "../detection/drain-order.js";
-import { causeSentence, lastPodText } from "../detection/outages.js";
-import { initialPods } from "../detection/workload-facts.js";
-import { outageTitle } from "../titles.js";
-import { ONE_DISRUPTION } from "./examples.js";
-import type { Explanation, Outage, Rule } from "./rule.js";
+import { subjectText } from "../../base/words.ts";
+import { allowedDisruptions } from "../../kube/rules/disruption-budgets.ts";
+import { isManagedByOperator } from "../../kube/rules/operator-managed.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { candidatesOf } from "../../remedies/workloads/candidates.ts";
+import { budgetsOf, budgetTitle, limitField } from "../detection/budgets.ts";
+import { causesOfDrops } from "../detection/changes.ts";
+import { unluckyOrder } from "../detection/drain-order.ts";
+import { causeSentence, lastPodText } from "../detection/outages.ts";
+import { initialPods } from "../detection/workload-facts.ts";
+import { outageTitle } from "../titles.ts";
+import { ONE_DISRUPTION } from "./examples.ts";
+import type { Explanation, Outage, Rule } from "./rule.ts";
 
 export const drainOutage: Rule = {
   summary: "A node drain that takes a Service down",

@@ -1,10 +1,10 @@
-import { durationText } from "../../base/units/duration-text.js";
-import { subjectText } from "../../base/words.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { budgetsOf, budgetTitle, limitField } from "../detection/budgets.js";
-import { holdupsOf, limitOf, limitSentence } from "../detection/drain-limits.js";
-import { specOf } from "../detection/workload-facts.js";
-import type { Impact, Rated, Rule } from "./rule.js";
+import { durationText } from "../../base/units/duration-text.ts";
+import { subjectText } from "../../base/words.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { budgetsOf, budgetTitle, limitField } from "../detection/budgets.ts";
+import { holdupsOf, limitOf, limitSentence } from "../detection/drain-limits.ts";
+import { specOf } from "../detection/workload-facts.ts";
+import type { Impact, Rated, Rule } from "./rule.ts";
 
 export const drainTooSlow: Rule = {
   summary: "A node drain that takes longer than the provider allows",

@@ -1,16 +1,16 @@
-import { type Figures, NO_HARM } from "../../base/check/result.js";
-import { lacksCapacity } from "../../base/metrics/pending-reasons.js";
-import { counted } from "../../base/text-table.js";
-import { listText, nameText } from "../../base/words.js";
-import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
-import { higherPriority } from "../../remedies/workloads/pods.js";
+import { type Figures, NO_HARM } from "../../base/check/result.ts";
+import { lacksCapacity } from "../../base/metrics/pending-reasons.ts";
+import { counted } from "../../base/text-table.ts";
+import { listText, nameText } from "../../base/words.ts";
+import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.ts";
+import { higherPriority } from "../../remedies/workloads/pods.ts";
 import {
   hasLostItsVolume,
   isBlockedEverywhere,
   UNLESS_AUTOSCALED,
   whyPending,
-} from "../detection/pending-pods.js";
-import type { ClusterFinding, ClusterImpact, Rule } from "./rule.js";
+} from "../detection/pending-pods.ts";
+import type { ClusterFinding, ClusterImpact, Rule } from "./rule.ts";
 
 export const insufficientCapacity: Rule = {
   summary: "Nodes that cannot hold the pods of a lost zone or node",

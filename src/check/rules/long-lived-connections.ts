@@ -1,19 +1,19 @@
-import type { Condition } from "../../base/check/result.js";
-import { percentText } from "../../base/metrics/metric-text.js";
-import { durationText, secondsText } from "../../base/units/duration-text.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { subjectText } from "../../base/words.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { detectionTimeUs } from "../detection/detection-time.js";
-import type { LongLivedClients } from "../long-lived-clients.js";
-import { causesBetween } from "../trials/causes.js";
-import { type LongLivedTrial, longLivedTrials, TIMEOUT_MAX_US } from "../trials/long-lived.js";
-import { inSeconds, measure } from "../trials/measure.js";
-import type { StartingPlacement } from "../trials/placement.js";
-import type { TrialSetup } from "../trials/setup.js";
-import type { Simulator } from "../trials/simulator.js";
-import type { Symptom } from "../trials/types.js";
-import type { Detected, Rule } from "./rule.js";
+import type { Condition } from "../../base/check/result.ts";
+import { percentText } from "../../base/metrics/metric-text.ts";
+import { durationText, secondsText } from "../../base/units/duration-text.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { subjectText } from "../../base/words.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { detectionTimeUs } from "../detection/detection-time.ts";
+import type { LongLivedClients } from "../long-lived-clients.ts";
+import { causesBetween } from "../trials/causes.ts";
+import { type LongLivedTrial, longLivedTrials, TIMEOUT_MAX_US } from "../trials/long-lived.ts";
+import { inSeconds, measure } from "../trials/measure.ts";
+import type { StartingPlacement } from "../trials/placement.ts";
+import type { TrialSetup } from "../trials/setup.ts";
+import type { Simulator } from "../trials/simulator.ts";
+import type { Symptom } from "../trials/types.ts";
+import type { Detected, Rule } from "./rule.ts";
 
 /** New connections fail until the node is marked NotReady, and for up to this long until every proxy knows. */
 const NOT_READY_TO_PROXIES_US = 15 * SECOND;

@@ -1,15 +1,15 @@
-import { secondsText } from "../../base/units/duration-text.js";
-import { SECOND } from "../../base/units/time.js";
-import { subjectText } from "../../base/words.js";
-import { isProxyContainer } from "../../kube/api/meshes.js";
-import { preStopSeconds } from "../../kube/api/pods.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { candidatesOf } from "../../remedies/workloads/candidates.js";
-import { causesOfDrops, droppingWorkload } from "../detection/changes.js";
-import { isChange } from "../detection/outages.js";
-import { specOf } from "../detection/workload-facts.js";
-import { outageTitle } from "../titles.js";
-import { type Explanation, type Impact, type Rule, rated } from "./rule.js";
+import { secondsText } from "../../base/units/duration-text.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { subjectText } from "../../base/words.ts";
+import { isProxyContainer } from "../../kube/api/meshes.ts";
+import { preStopSeconds } from "../../kube/api/pods.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { candidatesOf } from "../../remedies/workloads/candidates.ts";
+import { causesOfDrops, droppingWorkload } from "../detection/changes.ts";
+import { isChange } from "../detection/outages.ts";
+import { specOf } from "../detection/workload-facts.ts";
+import { outageTitle } from "../titles.ts";
+import { type Explanation, type Impact, type Rule, rated } from "./rule.ts";
 
 export const missingPrestop: Rule = {
   summary: "Terminating pods that exit while they still get requests",

@@ -1,14 +1,14 @@
-import { percentText } from "../../base/metrics/metric-text.js";
-import { secondsText } from "../../base/units/duration-text.js";
-import { SECOND } from "../../base/units/time.js";
-import { subjectText } from "../../base/words.js";
-import { quantile } from "../../engine/variates.js";
-import { candidatesOf } from "../../remedies/workloads/candidates.js";
-import { droppingWorkload } from "../detection/changes.js";
-import { unluckyOrder } from "../detection/drain-order.js";
-import { isChange } from "../detection/outages.js";
-import { outageTitle, type TitleParts } from "../titles.js";
-import { type Explanation, type Impact, type Rated, type Rule, rated } from "./rule.js";
+import { percentText } from "../../base/metrics/metric-text.ts";
+import { secondsText } from "../../base/units/duration-text.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { subjectText } from "../../base/words.ts";
+import { quantile } from "../../engine/variates.ts";
+import { candidatesOf } from "../../remedies/workloads/candidates.ts";
+import { droppingWorkload } from "../detection/changes.ts";
+import { unluckyOrder } from "../detection/drain-order.ts";
+import { isChange } from "../detection/outages.ts";
+import { outageTitle, type TitleParts } from "../titles.ts";
+import { type Explanation, type Impact, type Rated, type Rule, rated } from "./rule.ts";
 
 /** An estimate of how long a new pod can refuse requests before a client's retries no longer hide it. */
 const LONG_FAILURE_US = 10 * SECOND;

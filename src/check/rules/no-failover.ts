@@ -1,8 +1,8 @@
-import { subjectText } from "../../base/words.js";
-import { membersWith } from "../detection/outages.js";
-import { initialPods, podsOf } from "../detection/workload-facts.js";
-import { outageTitle } from "../titles.js";
-import type { Explanation, Impact, Rule } from "./rule.js";
+import { subjectText } from "../../base/words.ts";
+import { membersWith } from "../detection/outages.ts";
+import { initialPods, podsOf } from "../detection/workload-facts.ts";
+import { outageTitle } from "../titles.ts";
+import type { Explanation, Impact, Rule } from "./rule.ts";
 
 export const noFailover: Rule = {
   summary: "A primary that nothing replaces",

@@ -1,13 +1,13 @@
-import { isAtLeast } from "../../base/check/review.js";
-import { namePattern } from "../../base/name-pattern.js";
-import { durationText, secondsText } from "../../base/units/duration-text.js";
-import { SECOND } from "../../base/units/time.js";
-import { nameText } from "../../base/words.js";
-import { candidatesOf } from "../../remedies/workloads/candidates.js";
-import { oneAtATime, surgeFirst } from "../../remedies/workloads/disruptions.js";
-import { readinessProbe, shorterTolerations } from "../../remedies/workloads/pods.js";
-import type { Symptom } from "../trials/types.js";
-import type { AllOutcomes, Detected, Rule } from "./rule.js";
+import { isAtLeast } from "../../base/check/review.ts";
+import { namePattern } from "../../base/name-pattern.ts";
+import { durationText, secondsText } from "../../base/units/duration-text.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { nameText } from "../../base/words.ts";
+import { candidatesOf } from "../../remedies/workloads/candidates.ts";
+import { oneAtATime, surgeFirst } from "../../remedies/workloads/disruptions.ts";
+import { readinessProbe, shorterTolerations } from "../../remedies/workloads/pods.ts";
+import type { Symptom } from "../trials/types.ts";
+import type { AllOutcomes, Detected, Rule } from "./rule.ts";
 
 export const objectiveMissed: Rule = {
   summary: "A recovery that takes longer than an objective in seatrial.yaml",

@@ -1,16 +1,16 @@
-import { nameText, subjectText } from "../../base/words.js";
-import { fieldOfRoot } from "../../outages/diagnosis/blame.js";
-import { rootOfLoss } from "../../outages/diagnosis/diagnose.js";
-import { candidatesOf } from "../../remedies/workloads/candidates.js";
-import { oneAtATime } from "../../remedies/workloads/disruptions.js";
-import { preferSpread, requireSpread, unpin } from "../../remedies/workloads/placement.js";
-import { shorterTolerations } from "../../remedies/workloads/pods.js";
-import { secondReplica } from "../../remedies/workloads/replicas.js";
-import { lostPods, placementOf } from "../detection/outages.js";
-import { autoscalerOf, podsOf } from "../detection/workload-facts.js";
-import { outageTitle } from "../titles.js";
-import { ZONE_SPREAD } from "./examples.js";
-import type { Explanation, Impact, Rule } from "./rule.js";
+import { nameText, subjectText } from "../../base/words.ts";
+import { fieldOfRoot } from "../../outages/diagnosis/blame.ts";
+import { rootOfLoss } from "../../outages/diagnosis/diagnose.ts";
+import { candidatesOf } from "../../remedies/workloads/candidates.ts";
+import { oneAtATime } from "../../remedies/workloads/disruptions.ts";
+import { preferSpread, requireSpread, unpin } from "../../remedies/workloads/placement.ts";
+import { shorterTolerations } from "../../remedies/workloads/pods.ts";
+import { secondReplica } from "../../remedies/workloads/replicas.ts";
+import { lostPods, placementOf } from "../detection/outages.ts";
+import { autoscalerOf, podsOf } from "../detection/workload-facts.ts";
+import { outageTitle } from "../titles.ts";
+import { ZONE_SPREAD } from "./examples.ts";
+import type { Explanation, Impact, Rule } from "./rule.ts";
 
 export const operatorUnavailable: Rule = {
   summary: "A failover that waits for an operator that failed with the primary",

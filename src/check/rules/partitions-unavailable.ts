@@ -1,12 +1,12 @@
-import type { CauseRow } from "../../base/metrics/causes.js";
-import { capitalised } from "../../base/words.js";
-import { type ApplicationModel, type TopicModel, topicsOf } from "../../cluster/applications/rules/model.js";
-import { partitionAdvice } from "../../remedies/list/partitions.js";
-import { SPREAD_MEMBERS } from "../../remedies/workloads/candidates.js";
-import { detectionTimeUs } from "../detection/detection-time.js";
-import { isChange, membersWith, runThere } from "../detection/outages.js";
-import { podsOf } from "../detection/workload-facts.js";
-import { type Explanation, type Impact, type Rule, rated } from "./rule.js";
+import type { CauseRow } from "../../base/metrics/causes.ts";
+import { capitalised } from "../../base/words.ts";
+import { type ApplicationModel, type TopicModel, topicsOf } from "../../cluster/applications/rules/model.ts";
+import { partitionAdvice } from "../../remedies/list/partitions.ts";
+import { SPREAD_MEMBERS } from "../../remedies/workloads/candidates.ts";
+import { detectionTimeUs } from "../detection/detection-time.ts";
+import { isChange, membersWith, runThere } from "../detection/outages.ts";
+import { podsOf } from "../detection/workload-facts.ts";
+import { type Explanation, type Impact, type Rule, rated } from "./rule.ts";
 
 export const partitionsUnavailable: Rule = {
   summary: "A Kafka whose partitions lose too many replicas with one zone or node",

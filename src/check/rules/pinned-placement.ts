@@ -1,8 +1,8 @@
-import { candidatesOf } from "../../remedies/workloads/candidates.js";
-import { type Loss, lostPods, lostQuorum, placed, placementOf, singlePoint } from "../detection/outages.js";
-import { outageTitle } from "../titles.js";
-import { ZONE_SPREAD } from "./examples.js";
-import type { Explanation, Impact, Rule } from "./rule.js";
+import { candidatesOf } from "../../remedies/workloads/candidates.ts";
+import { type Loss, lostPods, lostQuorum, placed, placementOf, singlePoint } from "../detection/outages.ts";
+import { outageTitle } from "../titles.ts";
+import { ZONE_SPREAD } from "./examples.ts";
+import type { Explanation, Impact, Rule } from "./rule.ts";
 
 export const pinnedPlacement: Rule = {
   summary: "Replicas that may only run in one zone or on one node",

@@ -1,19 +1,19 @@
-import { NO_HARM } from "../../base/check/result.js";
-import { counted } from "../../base/text-table.js";
-import { formatDuration } from "../../base/units/time.js";
-import { subjectText } from "../../base/words.js";
-import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
-import { dropMinDomains, honorTaints, relaxAntiAffinity } from "../../remedies/workloads/placement.js";
-import { quotaOf } from "../detection/changes.js";
+import { NO_HARM } from "../../base/check/result.ts";
+import { counted } from "../../base/text-table.ts";
+import { formatDuration } from "../../base/units/time.ts";
+import { subjectText } from "../../base/words.ts";
+import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.ts";
+import { dropMinDomains, honorTaints, relaxAntiAffinity } from "../../remedies/workloads/placement.ts";
+import { quotaOf } from "../detection/changes.ts";
 import {
   hasMisplacedVolume,
   isBlockedByOwnRules,
   isRejectedFor,
   whyPending,
-} from "../detection/pending-pods.js";
-import type { TrialSetup } from "../trials/setup.js";
-import type { Symptom } from "../trials/types.js";
-import type { Detected, Rule } from "./rule.js";
+} from "../detection/pending-pods.ts";
+import type { TrialSetup } from "../trials/setup.ts";
+import type { Symptom } from "../trials/types.ts";
+import type { Detected, Rule } from "./rule.ts";
 
 export const podsPending: Rule = {
   summary: "Pods that stay Pending without any failure",

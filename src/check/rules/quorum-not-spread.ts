@@ -1,8 +1,8 @@
-import { SPREAD_MEMBERS } from "../../remedies/workloads/candidates.js";
-import { lostQuorum, placed, placementOf, runThere } from "../detection/outages.js";
-import { outageTitle } from "../titles.js";
-import { ZONE_SPREAD } from "./examples.js";
-import type { Explanation, Impact, Rule } from "./rule.js";
+import { SPREAD_MEMBERS } from "../../remedies/workloads/candidates.ts";
+import { lostQuorum, placed, placementOf, runThere } from "../detection/outages.ts";
+import { outageTitle } from "../titles.ts";
+import { ZONE_SPREAD } from "./examples.ts";
+import type { Explanation, Impact, Rule } from "./rule.ts";
 
 export const quorumNotSpread: Rule = {
   summary: "Members whose quorum the scheduler can put in one zone or on one node",

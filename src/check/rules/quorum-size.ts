@@ -1,11 +1,11 @@
-import { subjectText } from "../../base/words.js";
-import { fieldOfRoot } from "../../outages/diagnosis/blame.js";
-import { candidatesOf } from "../../remedies/workloads/candidates.js";
-import { rootText } from "../../report/phrases/roots.js";
-import { lostQuorum, placementOf } from "../detection/outages.js";
-import { outageTitle } from "../titles.js";
-import { ZONE_SPREAD } from "./examples.js";
-import type { Explanation, Impact, Rule } from "./rule.js";
+import { subjectText } from "../../base/words.ts";
+import { fieldOfRoot } from "../../outages/diagnosis/blame.ts";
+import { candidatesOf } from "../../remedies/workloads/candidates.ts";
+import { rootText } from "../../report/phrases/roots.ts";
+import { lostQuorum, placementOf } from "../detection/outages.ts";
+import { outageTitle } from "../titles.ts";
+import { ZONE_SPREAD } from "./examples.ts";
+import type { Explanation, Impact, Rule } from "./rule.ts";
 
 export const quorumSize: Rule = {
   summary: "A number of members that cannot keep a quorum when a zone or node fails",

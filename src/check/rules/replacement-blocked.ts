@@ -1,12 +1,12 @@
-import { counted } from "../../base/text-table.js";
-import { subjectText } from "../../base/words.js";
-import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
-import { candidatesOf } from "../../remedies/workloads/candidates.js";
-import { isBlockedEverywhere, pendingPods, whyPending } from "../detection/pending-pods.js";
-import { missingPods } from "../trials/measure.js";
-import { tolerationSeconds } from "../trials/plans.js";
-import { ZONE_SPREAD } from "./examples.js";
-import type { Impact, Rated, Rule } from "./rule.js";
+import { counted } from "../../base/text-table.ts";
+import { subjectText } from "../../base/words.ts";
+import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.ts";
+import { candidatesOf } from "../../remedies/workloads/candidates.ts";
+import { isBlockedEverywhere, pendingPods, whyPending } from "../detection/pending-pods.ts";
+import { missingPods } from "../trials/measure.ts";
+import { tolerationSeconds } from "../trials/plans.ts";
+import { ZONE_SPREAD } from "./examples.ts";
+import type { Impact, Rated, Rule } from "./rule.ts";
 
 export const replacementBlocked: Rule = {
   summary: "Lost pods that are not replaced while a zone is down",

@@ -1,9 +1,9 @@
-import { candidatesOf } from "../../remedies/workloads/candidates.js";
-import { shorterTolerations } from "../../remedies/workloads/pods.js";
-import { lostPods, placed, placementOf, runThere } from "../detection/outages.js";
-import { outageTitle } from "../titles.js";
-import { ZONE_SPREAD } from "./examples.js";
-import type { Explanation, Impact, Rule } from "./rule.js";
+import { candidatesOf } from "../../remedies/workloads/candidates.ts";
+import { shorterTolerations } from "../../remedies/workloads/pods.ts";
+import { lostPods, placed, placementOf, runThere } from "../detection/outages.ts";
+import { outageTitle } from "../titles.ts";
+import { ZONE_SPREAD } from "./examples.ts";
+import type { Explanation, Impact, Rule } from "./rule.ts";
 
 export const replicasNotSpread: Rule = {
   summary: "Replicas that the scheduler can put in one zone or on one node",

@@ -1,13 +1,13 @@
-import { counted } from "../../base/text-table.js";
-import { subjectText } from "../../base/words.js";
-import { intOrPercentText, resolveIntOrPercent } from "../../kube/api/int-or-percent.js";
-import { strategyOf } from "../../outages/diagnosis/blame.js";
-import { candidatesOf } from "../../remedies/workloads/candidates.js";
-import { causesOfDrops, rolledOutDeployment } from "../detection/changes.js";
-import { causeSentence } from "../detection/outages.js";
-import { initialPods } from "../detection/workload-facts.js";
-import { outageTitle } from "../titles.js";
-import { type Explanation, type Impact, type Outage, type Rule, rated } from "./rule.js";
+import { counted } from "../../base/text-table.ts";
+import { subjectText } from "../../base/words.ts";
+import { intOrPercentText, resolveIntOrPercent } from "../../kube/api/int-or-percent.ts";
+import { strategyOf } from "../../outages/diagnosis/blame.ts";
+import { candidatesOf } from "../../remedies/workloads/candidates.ts";
+import { causesOfDrops, rolledOutDeployment } from "../detection/changes.ts";
+import { causeSentence } from "../detection/outages.ts";
+import { initialPods } from "../detection/workload-facts.ts";
+import { outageTitle } from "../titles.ts";
+import { type Explanation, type Impact, type Outage, type Rule, rated } from "./rule.ts";
 
 const LAGGING_TARGETS =
   "Pods that are its targets need its readiness gate, and a preStop sleep that outlasts its deregistration.";

@@ -1,9 +1,9 @@
-import { subjectText } from "../../base/words.js";
-import { strategyOf } from "../../outages/diagnosis/blame.js";
-import { candidatesOf } from "../../remedies/workloads/candidates.js";
-import { newPodProblem } from "../detection/changes.js";
-import { brokenPodsText } from "../trials/broken-pods.js";
-import type { Impact, Rated, Rule } from "./rule.js";
+import { subjectText } from "../../base/words.ts";
+import { strategyOf } from "../../outages/diagnosis/blame.ts";
+import { candidatesOf } from "../../remedies/workloads/candidates.ts";
+import { newPodProblem } from "../detection/changes.ts";
+import { brokenPodsText } from "../trials/broken-pods.ts";
+import type { Impact, Rated, Rule } from "./rule.ts";
 
 export const rolloutStuck: Rule = {
   summary: "A rollout that never finishes",

@@ -1,21 +1,21 @@
 /** What a rule of `seatrial check` consists of. Each rule is one file in this folder and one entry of `list.ts`. */
-import type { Figures, Severity } from "../../base/check/result.js";
-import type { PodDisruptionBudget } from "../../kube/api/disruptions.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { Service } from "../../kube/api/services.js";
-import type { PodIndex } from "../../kube/rules/pod-index.js";
-import type { ServiceClients } from "../../kube/rules/service-clients.js";
-import type { OutageDiagnosis } from "../../outages/diagnosis/types.js";
-import type { RemedyCombination } from "../../remedies/workloads/candidates.js";
-import type { Remedy } from "../../remedies/workloads/remedy.js";
-import type { Dependents } from "../dependents.js";
-import type { TitleParts } from "../titles.js";
-import type { StartingPlacement } from "../trials/placement.js";
-import type { TimedTrial } from "../trials/plans.js";
-import type { TrialSetup, TrialTarget } from "../trials/setup.js";
-import type { Simulator, TrialRun } from "../trials/simulator.js";
-import type { Defect, Observation, Symptom, Weakness } from "../trials/types.js";
-import type { CheckObjective } from "../types.js";
+import type { Figures, Severity } from "../../base/check/result.ts";
+import type { PodDisruptionBudget } from "../../kube/api/disruptions.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { Service } from "../../kube/api/services.ts";
+import type { PodIndex } from "../../kube/rules/pod-index.ts";
+import type { ServiceClients } from "../../kube/rules/service-clients.ts";
+import type { OutageDiagnosis } from "../../outages/diagnosis/types.ts";
+import type { RemedyCombination } from "../../remedies/workloads/candidates.ts";
+import type { Remedy } from "../../remedies/workloads/remedy.ts";
+import type { Dependents } from "../dependents.ts";
+import type { TitleParts } from "../titles.ts";
+import type { StartingPlacement } from "../trials/placement.ts";
+import type { TimedTrial } from "../trials/plans.ts";
+import type { TrialSetup, TrialTarget } from "../trials/setup.ts";
+import type { Simulator, TrialRun } from "../trials/simulator.ts";
+import type { Defect, Observation, Symptom, Weakness } from "../trials/types.ts";
+import type { CheckObjective } from "../types.ts";
 
 export interface Rule {
   /** What the rule finds, as a noun phrase. */

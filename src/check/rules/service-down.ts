@@ -1,9 +1,9 @@
-import { candidatesOf } from "../../remedies/workloads/candidates.js";
-import { shorterTolerations } from "../../remedies/workloads/pods.js";
-import { causeSentence, isChange, lastPodText, lostPods } from "../detection/outages.js";
-import { outageTitle } from "../titles.js";
-import { brokenPodsText } from "../trials/broken-pods.js";
-import type { Explanation, Outage, Rule } from "./rule.js";
+import { candidatesOf } from "../../remedies/workloads/candidates.ts";
+import { shorterTolerations } from "../../remedies/workloads/pods.ts";
+import { causeSentence, isChange, lastPodText, lostPods } from "../detection/outages.ts";
+import { outageTitle } from "../titles.ts";
+import { brokenPodsText } from "../trials/broken-pods.ts";
+import type { Explanation, Outage, Rule } from "./rule.ts";
 
 export const serviceDown: Rule = {
   summary: "A Service or worker that a failure takes down for a reason without a rule of its own",

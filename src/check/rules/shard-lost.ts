@@ -1,9 +1,9 @@
-import { subjectText } from "../../base/words.js";
-import { majorityOf } from "../../cluster/applications/rules/quorum.js";
-import { isChange, lostPods, membersWith, runThere } from "../detection/outages.js";
-import { podsOf } from "../detection/workload-facts.js";
-import { outageTitle } from "../titles.js";
-import type { Explanation, Impact, Rule } from "./rule.js";
+import { subjectText } from "../../base/words.ts";
+import { majorityOf } from "../../cluster/applications/rules/quorum.ts";
+import { isChange, lostPods, membersWith, runThere } from "../detection/outages.ts";
+import { podsOf } from "../detection/workload-facts.ts";
+import { outageTitle } from "../titles.ts";
+import type { Explanation, Impact, Rule } from "./rule.ts";
 
 const ASSUMED_ROLES = "This assumes the roles that the pods get when the cluster is created.";
 

@@ -2,19 +2,19 @@
  * Finds pods that cannot start because another workload uses their ReadWriteOnce volume on another node. The replicas
  * of one workload that share a volume belong to the rule `single-volume` instead.
  */
-import { NO_HARM } from "../../base/check/result.js";
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { sortTexts } from "../../base/units/lists.js";
-import { formatDuration, type Micros } from "../../base/units/time.js";
-import { listText, nameText, subjectText } from "../../base/words.js";
-import type { ScenarioFields } from "../../scenario/schema/scenario.js";
-import { exclusiveClaims } from "../detection/workload-facts.js";
-import { outageTitle, type TitleParts } from "../titles.js";
-import { separatedPlacement } from "../trials/placement.js";
-import type { TrialSetup } from "../trials/setup.js";
-import type { Simulator, TrialRun } from "../trials/simulator.js";
-import { coversServices, type Symptom } from "../trials/types.js";
-import type { Detected, Explanation, Impact, Rule } from "./rule.js";
+import { NO_HARM } from "../../base/check/result.ts";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import { sortTexts } from "../../base/units/lists.ts";
+import { formatDuration, type Micros } from "../../base/units/time.ts";
+import { listText, nameText, subjectText } from "../../base/words.ts";
+import type { ScenarioFields } from "../../scenario/schema/scenario.ts";
+import { exclusiveClaims } from "../detection/workload-facts.ts";
+import { outageTitle, type TitleParts } from "../titles.ts";
+import { separatedPlacement } from "../trials/placement.ts";
+import type { TrialSetup } from "../trials/setup.ts";
+import type { Simulator, TrialRun } from "../trials/simulator.ts";
+import { coversServices, type Symptom } from "../trials/types.ts";
+import type { Detected, Explanation, Impact, Rule } from "./rule.ts";
 
 export const sharedVolume: Rule = {
   summary: "Workloads that need one volume on different nodes",

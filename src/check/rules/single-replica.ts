@@ -1,12 +1,12 @@
-import { subjectText } from "../../base/words.js";
-import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
-import { candidatesOf } from "../../remedies/workloads/candidates.js";
-import { shorterTolerations } from "../../remedies/workloads/pods.js";
-import { rolledOutDeployment } from "../detection/changes.js";
-import { onlyPod, singlePoint } from "../detection/outages.js";
-import { outageTitle } from "../titles.js";
-import { ZONE_SPREAD } from "./examples.js";
-import type { Explanation, Impact, Rule } from "./rule.js";
+import { subjectText } from "../../base/words.ts";
+import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.ts";
+import { candidatesOf } from "../../remedies/workloads/candidates.ts";
+import { shorterTolerations } from "../../remedies/workloads/pods.ts";
+import { rolledOutDeployment } from "../detection/changes.ts";
+import { onlyPod, singlePoint } from "../detection/outages.ts";
+import { outageTitle } from "../titles.ts";
+import { ZONE_SPREAD } from "./examples.ts";
+import type { Explanation, Impact, Rule } from "./rule.ts";
 
 export const singleReplica: Rule = {
   summary: "A workload that depends on one pod",

@@ -1,10 +1,10 @@
-import { nameText, subjectText } from "../../base/words.js";
-import { fieldOfRoot } from "../../outages/diagnosis/blame.js";
-import { candidatesOf } from "../../remedies/workloads/candidates.js";
-import { onlyPod, singlePoint } from "../detection/outages.js";
-import { exclusiveClaims } from "../detection/workload-facts.js";
-import { outageTitle } from "../titles.js";
-import type { Explanation, Impact, Rule } from "./rule.js";
+import { nameText, subjectText } from "../../base/words.ts";
+import { fieldOfRoot } from "../../outages/diagnosis/blame.ts";
+import { candidatesOf } from "../../remedies/workloads/candidates.ts";
+import { onlyPod, singlePoint } from "../detection/outages.ts";
+import { exclusiveClaims } from "../detection/workload-facts.ts";
+import { outageTitle } from "../titles.ts";
+import type { Explanation, Impact, Rule } from "./rule.ts";
 
 export const singleVolume: Rule = {
   summary: "A workload whose pods all depend on one volume that attaches to one node",

@@ -1,7 +1,7 @@
-import { listText, subjectText } from "../../base/words.js";
-import { podsOf } from "../detection/workload-facts.js";
-import { outageTitle } from "../titles.js";
-import { type Explanation, type Impact, type Rule, rated } from "./rule.js";
+import { listText, subjectText } from "../../base/words.ts";
+import { podsOf } from "../detection/workload-facts.ts";
+import { outageTitle } from "../titles.ts";
+import { type Explanation, type Impact, type Rule, rated } from "./rule.ts";
 
 export const spotNodesOnly: Rule = {
   summary: "A Service that depends on spot nodes",

@@ -1,12 +1,12 @@
 /** Reports the nodes of a snapshot that take no new pods. */
-import { NO_HARM } from "../../base/check/result.js";
-import { listText } from "../../base/words.js";
-import type { Node } from "../../kube/api/nodes.js";
-import { REMOVAL_TAINTS } from "../../kube/api/well-known.js";
-import { presentState, pressuresOf } from "../../kube/rules/snapshot/present-state.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { Defect } from "../trials/types.js";
-import type { Detected, Inspection, Rule } from "./rule.js";
+import { NO_HARM } from "../../base/check/result.ts";
+import { listText } from "../../base/words.ts";
+import type { Node } from "../../kube/api/nodes.ts";
+import { REMOVAL_TAINTS } from "../../kube/api/well-known.ts";
+import { presentState, pressuresOf } from "../../kube/rules/snapshot/present-state.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { Defect } from "../trials/types.ts";
+import type { Detected, Inspection, Rule } from "./rule.ts";
 
 /** As `kubectl get nodes` shows a cordon. */
 const CORDONED = "SchedulingDisabled";

@@ -1,13 +1,13 @@
 /** Reports Service ports that lead to no container. The simulation has no ports, so no trial would show them. */
-import { NO_HARM } from "../../base/check/result.js";
-import { listText, subjectText } from "../../base/words.js";
-import type { Service, ServicePort } from "../../kube/api/services.js";
-import { ownersOf, type PodSource } from "../../kube/rules/pod-index.js";
-import { runningContainers } from "../../kube/rules/target-ports.js";
-import { getsSidecar, missedPorts } from "../../kube/rules/unreachable-ports.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { Defect } from "../trials/types.js";
-import type { Detected, Inspection, Rule } from "./rule.js";
+import { NO_HARM } from "../../base/check/result.ts";
+import { listText, subjectText } from "../../base/words.ts";
+import type { Service, ServicePort } from "../../kube/api/services.ts";
+import { ownersOf, type PodSource } from "../../kube/rules/pod-index.ts";
+import { runningContainers } from "../../kube/rules/target-ports.ts";
+import { getsSidecar, missedPorts } from "../../kube/rules/unreachable-ports.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { Defect } from "../trials/types.ts";
+import type { Detected, Inspection, Rule } from "./rule.ts";
 
 export const unreachablePort: Rule = {
   summary: "A Service port that leads to no container",

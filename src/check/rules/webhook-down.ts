@@ -1,14 +1,14 @@
 /** Reports a webhook that rejects new pods now, because no pod is behind its Service. */
-import { NO_HARM } from "../../base/check/result.js";
-import { listText, subjectText } from "../../base/words.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { ownersOf } from "../../kube/rules/pod-index.js";
-import { isServiceUnknown, type PodWebhook, podWebhooks } from "../../kube/rules/pod-webhooks.js";
-import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { blockedPodsFinder } from "../../remedies/manifests/blocked-pods.js";
-import { brokenWorkloads } from "../../remedies/manifests/present-state.js";
-import type { Defect } from "../trials/types.js";
-import type { Detected, Inspection, Rule } from "./rule.js";
+import { NO_HARM } from "../../base/check/result.ts";
+import { listText, subjectText } from "../../base/words.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { ownersOf } from "../../kube/rules/pod-index.ts";
+import { isServiceUnknown, type PodWebhook, podWebhooks } from "../../kube/rules/pod-webhooks.ts";
+import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { blockedPodsFinder } from "../../remedies/manifests/blocked-pods.ts";
+import { brokenWorkloads } from "../../remedies/manifests/present-state.ts";
+import type { Defect } from "../trials/types.ts";
+import type { Detected, Inspection, Rule } from "./rule.ts";
 
 export const webhookDown: Rule = {
   summary: "An admission webhook that has no pods, and rejects new pods now",

@@ -9,14 +9,14 @@
  * A replay has the user's names, and random streams are named after workloads and Services. A job whose durations come
  * from such a stream is therefore its own shape.
  */
-import { isMapping, mappingAt } from "../../base/units/plain-data.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { podSpecOf } from "../../kube/rules/workload-kinds.js";
-import { isAnnotated } from "../../scenario/applications/find.js";
-import type { TrialJob, TrialResults } from "../trials/types.js";
-import { POD_KINDS, visitJob } from "./slots.js";
-import { STAND_IN, type StandIns, standInsFor } from "./stand-ins.js";
+import { isMapping, mappingAt } from "../../base/units/plain-data.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import { podSpecOf } from "../../kube/rules/workload-kinds.ts";
+import { isAnnotated } from "../../scenario/applications/find.ts";
+import type { TrialJob, TrialResults } from "../trials/types.ts";
+import { POD_KINDS, visitJob } from "./slots.ts";
+import { STAND_IN, type StandIns, standInsFor } from "./stand-ins.ts";
 
 export interface Shape {
   readonly job: TrialJob;

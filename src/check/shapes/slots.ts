@@ -2,9 +2,9 @@
  * The places in a job whose values may be replaced, because the trials only compare them with other values of the same
  * role. A place that is not listed here keeps its value.
  */
-import { isMapping } from "../../base/units/plain-data.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import type { TrialJob } from "../trials/types.js";
+import { isMapping } from "../../base/units/plain-data.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import type { TrialJob } from "../trials/types.ts";
 
 /** The values of one label have the role `label KEY`. */
 export type Role =

@@ -1,15 +1,15 @@
 /** Chooses the values that replace a job's own, so that jobs which differ only in those become equal. */
-import { sortTexts } from "../../base/units/lists.js";
-import type { Container } from "../../kube/api/containers.js";
-import { isProxyContainer, MESHES } from "../../kube/api/meshes.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { isExemptFromInjection } from "../../kube/read/mesh-proxies.js";
-import { METRICS_PROXY, selectsOnePod, tellingSuffix } from "../../kube/rules/service-clients.js";
-import { podSpecOf } from "../../kube/rules/workload-kinds.js";
-import { isDataStorePort, isNamedAfterDataStore } from "../../scenario/applications/data-stores.js";
-import { TCP_PORTS } from "../../scenario/compile/mesh-policies.js";
-import type { TrialJob } from "../trials/types.js";
-import { type Role, visitJob } from "./slots.js";
+import { sortTexts } from "../../base/units/lists.ts";
+import type { Container } from "../../kube/api/containers.ts";
+import { isProxyContainer, MESHES } from "../../kube/api/meshes.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { isExemptFromInjection } from "../../kube/read/mesh-proxies.ts";
+import { METRICS_PROXY, selectsOnePod, tellingSuffix } from "../../kube/rules/service-clients.ts";
+import { podSpecOf } from "../../kube/rules/workload-kinds.ts";
+import { isDataStorePort, isNamedAfterDataStore } from "../../scenario/applications/data-stores.ts";
+import { TCP_PORTS } from "../../scenario/compile/mesh-policies.ts";
+import type { TrialJob } from "../trials/types.ts";
+import { type Role, visitJob } from "./slots.ts";
 
 type Value = string | number;
 

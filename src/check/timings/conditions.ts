@@ -1,13 +1,13 @@
 /** Compares the symptoms at two ends of a range of timings, and states the condition of those that only one end has. */
-import type { Condition } from "../../base/check/result.js";
-import { isAtLeast } from "../../base/check/review.js";
-import { SECOND } from "../../base/units/time.js";
-import { OUTAGE_MIN_US } from "../detection/weaknesses.js";
-import { specOf } from "../detection/workload-facts.js";
-import { RULES } from "../rules/list.js";
-import type { TrialSetup, TrialTarget } from "../trials/setup.js";
-import { findingId, type Observation, type Symptom } from "../trials/types.js";
-import { LISTEN_SECONDS, servingSeconds, slowestListenSeconds, slowestStopSeconds } from "./ranges.js";
+import type { Condition } from "../../base/check/result.ts";
+import { isAtLeast } from "../../base/check/review.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { OUTAGE_MIN_US } from "../detection/weaknesses.ts";
+import { specOf } from "../detection/workload-facts.ts";
+import { RULES } from "../rules/list.ts";
+import type { TrialSetup, TrialTarget } from "../trials/setup.ts";
+import { findingId, type Observation, type Symptom } from "../trials/types.ts";
+import { LISTEN_SECONDS, servingSeconds, slowestListenSeconds, slowestStopSeconds } from "./ranges.ts";
 
 /** `mildest` is what remains of the symptom if the containers serve until they are killed. */
 export function qualified(setup: TrialSetup, symptom: Symptom, mildest: readonly Symptom[]): Symptom {

@@ -8,18 +8,18 @@
  *
  * A lost node sends no SIGTERM, and its pods are replaced whatever their timings. Failures therefore only get a range.
  */
-import type { Trial } from "../../base/check/result.js";
-import { formatDuration, MINUTE, SECOND } from "../../base/units/time.js";
-import { mergedFields } from "../../scenario/init/part.js";
-import type { TimingsInput } from "../../scenario/schema/load.js";
-import { specOf } from "../detection/workload-facts.js";
-import { RULES } from "../rules/list.js";
-import { isUnprotected } from "../trials/exposure.js";
-import { holdings, type StartingPlacement } from "../trials/placement.js";
-import type { TrialSetup, TrialTarget } from "../trials/setup.js";
-import type { Simulator } from "../trials/simulator.js";
-import { type Evidence, merged, Trials } from "../trials/trials.js";
-import type { Symptom } from "../trials/types.js";
+import type { Trial } from "../../base/check/result.ts";
+import { formatDuration, MINUTE, SECOND } from "../../base/units/time.ts";
+import { mergedFields } from "../../scenario/init/part.ts";
+import type { TimingsInput } from "../../scenario/schema/load.ts";
+import { specOf } from "../detection/workload-facts.ts";
+import { RULES } from "../rules/list.ts";
+import { isUnprotected } from "../trials/exposure.ts";
+import { holdings, type StartingPlacement } from "../trials/placement.ts";
+import type { TrialSetup, TrialTarget } from "../trials/setup.ts";
+import type { Simulator } from "../trials/simulator.ts";
+import { type Evidence, merged, Trials } from "../trials/trials.ts";
+import type { Symptom } from "../trials/types.ts";
 import {
   afterSlowStart,
   isAsBad,
@@ -29,8 +29,8 @@ import {
   lingerSeconds,
   qualified,
   targetOf,
-} from "./conditions.js";
-import { isProbed, LISTEN_SECONDS, slowestListenSeconds, slowestStopSeconds } from "./ranges.js";
+} from "./conditions.ts";
+import { isProbed, LISTEN_SECONDS, slowestListenSeconds, slowestStopSeconds } from "./ranges.ts";
 
 /** One kind of planned change on one placement, and what it did with the usual timings. */
 export interface Change {

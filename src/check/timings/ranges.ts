@@ -5,16 +5,16 @@
  * slow container shows how long it needs at most, and the grace period how long it can go on after SIGTERM. A delay or
  * a generous startup probe proves nothing, but makes a start of that length plausible.
  */
-import { namePattern } from "../../base/name-pattern.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { podProbeOutcome } from "../../cluster/kubelets/container-probes.js";
-import { containersTerminationUs } from "../../cluster/kubelets/termination-time.js";
-import type { Container, Probe } from "../../kube/api/containers.js";
-import { gracePeriodUs, type PodSpec } from "../../kube/api/pods.js";
-import type { Guess } from "../../scenario/init/part.js";
-import { specOf } from "../detection/workload-facts.js";
-import type { TrialSetup } from "../trials/setup.js";
-import type { OpenTiming } from "../trials/types.js";
+import { namePattern } from "../../base/name-pattern.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { podProbeOutcome } from "../../cluster/kubelets/container-probes.ts";
+import { containersTerminationUs } from "../../cluster/kubelets/termination-time.ts";
+import type { Container, Probe } from "../../kube/api/containers.ts";
+import { gracePeriodUs, type PodSpec } from "../../kube/api/pods.ts";
+import type { Guess } from "../../scenario/init/part.ts";
+import { specOf } from "../detection/workload-facts.ts";
+import type { TrialSetup } from "../trials/setup.ts";
+import type { OpenTiming } from "../trials/types.ts";
 
 /**
  * The time to listen, in seconds. Every trial runs with `usual`. `min` and `max` are estimates: a small server,

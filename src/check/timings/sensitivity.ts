@@ -2,24 +2,24 @@
  * Derives from one trial how its harm changes with the timings that the input leaves open. An outage that ends when a
  * new pod serves grows by every second that the pod needs longer, and by every second that it waits for an old pod.
  */
-import type { Figures } from "../../base/check/result.js";
-import { isDown } from "../../base/metrics/down.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { intervalsOf } from "../../cluster/requests/success-history.js";
-import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
-import { rolledOutDeployment } from "../detection/changes.js";
-import { isChange } from "../detection/outages.js";
-import { exclusiveClaims, specOf } from "../detection/workload-facts.js";
-import type { Impact } from "../rules/rule.js";
-import { inSeconds } from "../trials/measure.js";
-import type { Symptom, Weakness } from "../trials/types.js";
+import type { Figures } from "../../base/check/result.ts";
+import { isDown } from "../../base/metrics/down.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { intervalsOf } from "../../cluster/requests/success-history.ts";
+import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.ts";
+import { rolledOutDeployment } from "../detection/changes.ts";
+import { isChange } from "../detection/outages.ts";
+import { exclusiveClaims, specOf } from "../detection/workload-facts.ts";
+import type { Impact } from "../rules/rule.ts";
+import { inSeconds } from "../trials/measure.ts";
+import type { Symptom, Weakness } from "../trials/types.ts";
 import {
   isProbed,
   LISTEN_SECONDS,
   servingSeconds,
   slowestListenSeconds,
   slowestStopSeconds,
-} from "./ranges.js";
+} from "./ranges.ts";
 
 /** Returns the figures with their range, and the longest period from which a threshold can be derived. */
 export function sensitivityOf(

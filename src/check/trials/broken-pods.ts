@@ -1,10 +1,10 @@
 /** The pods that the trials of a snapshot start with, and that stay broken. */
-import { listText } from "../../base/words.js";
-import type { Model } from "../../cluster/model/model.js";
-import { faultText } from "../../kube/api/pod-faults.js";
-import type { Pod } from "../../kube/api/pods.js";
-import { topControllers } from "../../kube/rules/snapshot/workloads.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
+import { listText } from "../../base/words.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { faultText } from "../../kube/api/pod-faults.ts";
+import type { Pod } from "../../kube/api/pods.ts";
+import { topControllers } from "../../kube/rules/snapshot/workloads.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
 
 export function brokenPodsByWorkload({ objects }: Model): Map<string, Pod[]> {
   const pods = objects

@@ -1,9 +1,9 @@
 /** Reads why requests failed in a part of a run. */
-import { type CauseRow, rowsWithin } from "../../base/metrics/causes.js";
-import type { Replication } from "../../base/metrics/replication.js";
-import type { Micros } from "../../base/units/time.js";
-import { mainCause } from "../../outages/diagnosis/main-cause.js";
-import { causeText } from "../../report/phrases/roots.js";
+import { type CauseRow, rowsWithin } from "../../base/metrics/causes.ts";
+import type { Replication } from "../../base/metrics/replication.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { mainCause } from "../../outages/diagnosis/main-cause.ts";
+import { causeText } from "../../report/phrases/roots.ts";
 
 /** Returns the causes of a Service's failed requests between two times. */
 export function causesBetween(

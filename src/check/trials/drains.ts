@@ -1,11 +1,11 @@
 /** Finds the drains in the run of an upgrade, and the period in which each of them decides a Service's fate. */
-import { parseSubject } from "../../base/metrics/subject.js";
-import type { Micros } from "../../base/units/time.js";
-import { intervalsOf } from "../../cluster/requests/success-history.js";
-import { PROPAGATION_US } from "../../outages/propagation.js";
-import { isDegraded } from "./measure.js";
-import { podsAt, type TrialTarget } from "./setup.js";
-import type { TrialRun } from "./simulator.js";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { intervalsOf } from "../../cluster/requests/success-history.ts";
+import { PROPAGATION_US } from "../../outages/propagation.ts";
+import { isDegraded } from "./measure.ts";
+import { podsAt, type TrialTarget } from "./setup.ts";
+import type { TrialRun } from "./simulator.ts";
 
 export interface Drain {
   readonly node: string;

@@ -1,17 +1,17 @@
 /** Chooses the further trials that only some Services need, because only they are exposed to them. */
-import { SECOND } from "../../base/units/time.js";
-import { LABEL_POD_TEMPLATE_HASH } from "../../kube/api/well-known.js";
-import { spotNodesOf } from "../../kube/providers/detect.js";
-import { allowedDisruptions } from "../../kube/rules/disruption-budgets.js";
-import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
-import { budgetsOf } from "../detection/budgets.js";
-import { specOf, templateOf } from "../detection/workload-facts.js";
-import { isProbed, statesListen } from "../timings/ranges.js";
-import { holdings, type StartingPlacement } from "./placement.js";
-import { type PlannedTrial, startUs } from "./plans.js";
-import { inRuns } from "./pruning.js";
-import type { TrialSetup, TrialTarget } from "./setup.js";
-import { fastestPaceOf } from "./upgrades.js";
+import { SECOND } from "../../base/units/time.ts";
+import { LABEL_POD_TEMPLATE_HASH } from "../../kube/api/well-known.ts";
+import { spotNodesOf } from "../../kube/providers/detect.ts";
+import { allowedDisruptions } from "../../kube/rules/disruption-budgets.ts";
+import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.ts";
+import { budgetsOf } from "../detection/budgets.ts";
+import { specOf, templateOf } from "../detection/workload-facts.ts";
+import { isProbed, statesListen } from "../timings/ranges.ts";
+import { holdings, type StartingPlacement } from "./placement.ts";
+import { type PlannedTrial, startUs } from "./plans.ts";
+import { inRuns } from "./pruning.ts";
+import type { TrialSetup, TrialTarget } from "./setup.ts";
+import { fastestPaceOf } from "./upgrades.ts";
 
 /**
  * Without a provider, the gap between drains is a guess. So is the start of pods that are Ready sooner than this,

@@ -1,6 +1,6 @@
 /** The settings of a scenario that keep chance, names and resource requests out of a check's findings. */
-import type { ScenarioFields } from "../../scenario/schema/scenario.js";
-import type { TrialScope } from "./types.js";
+import type { ScenarioFields } from "../../scenario/schema/scenario.ts";
+import type { TrialScope } from "./types.ts";
 
 /** The longest default boot. An upgrade then takes 4 minutes for each node, which is still fast for a real one. */
 export const BOOT_TIME = "3m";

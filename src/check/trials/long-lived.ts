@@ -1,15 +1,15 @@
 /** Takes pods away from the clients that keep their connections open. */
-import type { Trial } from "../../base/check/result.js";
-import { qualifiedName } from "../../base/metrics/subject.js";
-import { formatDuration, MINUTE } from "../../base/units/time.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { settlingUs } from "../../outages/settling.js";
-import { mergedFields } from "../../scenario/init/part.js";
-import type { LongLivedClients } from "../long-lived-clients.js";
-import type { StartingPlacement } from "./placement.js";
-import { inTurn, type TimedTrial, trafficOf } from "./plans.js";
-import type { TrialSetup, TrialTarget } from "./setup.js";
-import type { Simulator, TrialRun } from "./simulator.js";
+import type { Trial } from "../../base/check/result.ts";
+import { qualifiedName } from "../../base/metrics/subject.ts";
+import { formatDuration, MINUTE } from "../../base/units/time.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { settlingUs } from "../../outages/settling.ts";
+import { mergedFields } from "../../scenario/init/part.ts";
+import type { LongLivedClients } from "../long-lived-clients.ts";
+import type { StartingPlacement } from "./placement.ts";
+import { inTurn, type TimedTrial, trafficOf } from "./plans.ts";
+import type { TrialSetup, TrialTarget } from "./setup.ts";
+import type { Simulator, TrialRun } from "./simulator.ts";
 
 /** A longer timeout is simulated as this one, because the run would take minutes and show nothing new. */
 export const TIMEOUT_MAX_US = 60 * MINUTE;

@@ -1,14 +1,14 @@
 /** Measures what one trial of a run did to one target. */
 
-import type { Figures } from "../../base/check/result.js";
-import { isDown } from "../../base/metrics/down.js";
-import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
-import { intervalsOf } from "../../cluster/requests/success-history.js";
-import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
-import type { DiagnosedPeriod } from "../../outages/diagnosis/types.js";
-import type { TimedTrial } from "./plans.js";
-import { podsAt, startedAt, type TrialTarget } from "./setup.js";
-import type { TrialRun } from "./simulator.js";
+import type { Figures } from "../../base/check/result.ts";
+import { isDown } from "../../base/metrics/down.ts";
+import { MINUTE, type Micros, SECOND } from "../../base/units/time.ts";
+import { intervalsOf } from "../../cluster/requests/success-history.ts";
+import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.ts";
+import type { DiagnosedPeriod } from "../../outages/diagnosis/types.ts";
+import type { TimedTrial } from "./plans.ts";
+import { podsAt, startedAt, type TrialTarget } from "./setup.ts";
+import type { TrialRun } from "./simulator.ts";
 
 /** Below this success rate a Service is degraded. */
 const FULL_RATE = 0.9995;

@@ -1,12 +1,12 @@
 /** Where the pods of a group run, and where they could run. Manifests do not say, so the scheduler is probed. */
-import { present } from "../../base/assert.js";
-import type { PodRow } from "../../base/metrics/replication.js";
-import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
-import type { ScenarioFields } from "../../scenario/schema/scenario.js";
-import type { TopologyNode } from "../../topology/topology.js";
-import { apartProbe, emptyNodesProbe, type Probe, sampleProbe } from "./probes.js";
-import { type TrialSetup, zoneOf } from "./setup.js";
-import type { Simulator } from "./simulator.js";
+import { present } from "../../base/assert.ts";
+import type { PodRow } from "../../base/metrics/replication.ts";
+import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.ts";
+import type { ScenarioFields } from "../../scenario/schema/scenario.ts";
+import type { TopologyNode } from "../../topology/topology.ts";
+import { apartProbe, emptyNodesProbe, type Probe, sampleProbe } from "./probes.ts";
+import { type TrialSetup, zoneOf } from "./setup.ts";
+import type { Simulator } from "./simulator.ts";
 
 export const SAMPLES = 100;
 

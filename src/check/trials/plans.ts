@@ -1,23 +1,23 @@
 /** Writes trials as the fields of a scenario. Several trials share a run by taking turns. */
 
-import type { Trial } from "../../base/check/result.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
-import { parseSubject, qualifiedName } from "../../base/metrics/subject.js";
-import { DAY, formatDuration, MINUTE, type Micros, SECOND } from "../../base/units/time.js";
-import { longestBootUs } from "../../cluster/failures/node-repairs.js";
-import type { PodTimings } from "../../cluster/model/kubelet.js";
-import { preStopSeconds } from "../../kube/api/pods.js";
-import { ANNOTATION_SCALE_DOWN_DELAY } from "../../kube/api/well-known.js";
-import { spotNodesOf } from "../../kube/providers/detect.js";
-import { isManagedByOperator } from "../../kube/rules/operator-managed.js";
-import { unreachableToleratedUs } from "../../kube/rules/taint-eviction.js";
-import { isWorkload, managedBy, podSpecOf } from "../../kube/rules/workload-kinds.js";
-import { longestUs, readyAfterUs, settlingUs } from "../../outages/settling.js";
-import { mergedFields } from "../../scenario/init/part.js";
-import type { ScenarioFields } from "../../scenario/schema/scenario.js";
-import type { StartingPlacement } from "./placement.js";
-import type { TrialSetup, TrialTarget } from "./setup.js";
-import { fastUpgradeSteps, providerWaitUs, upgradeSteps } from "./upgrades.js";
+import type { Trial } from "../../base/check/result.ts";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import { parseSubject, qualifiedName } from "../../base/metrics/subject.ts";
+import { DAY, formatDuration, MINUTE, type Micros, SECOND } from "../../base/units/time.ts";
+import { longestBootUs } from "../../cluster/failures/node-repairs.ts";
+import type { PodTimings } from "../../cluster/model/kubelet.ts";
+import { preStopSeconds } from "../../kube/api/pods.ts";
+import { ANNOTATION_SCALE_DOWN_DELAY } from "../../kube/api/well-known.ts";
+import { spotNodesOf } from "../../kube/providers/detect.ts";
+import { isManagedByOperator } from "../../kube/rules/operator-managed.ts";
+import { unreachableToleratedUs } from "../../kube/rules/taint-eviction.ts";
+import { isWorkload, managedBy, podSpecOf } from "../../kube/rules/workload-kinds.ts";
+import { longestUs, readyAfterUs, settlingUs } from "../../outages/settling.ts";
+import { mergedFields } from "../../scenario/init/part.ts";
+import type { ScenarioFields } from "../../scenario/schema/scenario.ts";
+import type { StartingPlacement } from "./placement.ts";
+import type { TrialSetup, TrialTarget } from "./setup.ts";
+import { fastUpgradeSteps, providerWaitUs, upgradeSteps } from "./upgrades.ts";
 
 /** The time between two trials of a run, in which the cluster returns to its former state. */
 const PAUSE_US = 10 * MINUTE;

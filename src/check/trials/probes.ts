@@ -5,17 +5,17 @@
  * probe imitates such a cluster with a score plugin in the place of NodeResourcesFit's score. Neither the requests of
  * the pods nor the size of the nodes can therefore change its result. All filters still apply.
  */
-import type { PolicyModel } from "../../cluster/model/model.js";
-import { RandomStreams } from "../../engine/random.js";
-import { compileMatchLabels } from "../../kube/api/selectors.js";
-import { isWorkload } from "../../kube/rules/workload-kinds.js";
-import { keepOnlyBest } from "../../policies/framework/normalize.js";
-import { MAX_NODE_SCORE, type PluginFactory } from "../../policies/framework/plugin.js";
-import type { PodInfo } from "../../policies/framework/pod-info.js";
-import type { SchedulerView } from "../../policies/framework/view.js";
-import { definePolicy, type PolicyRules } from "../../policies/policy.js";
-import type { TopologyNode } from "../../topology/topology.js";
-import { type TrialSetup, zoneOf } from "./setup.js";
+import type { PolicyModel } from "../../cluster/model/model.ts";
+import { RandomStreams } from "../../engine/random.ts";
+import { compileMatchLabels } from "../../kube/api/selectors.ts";
+import { isWorkload } from "../../kube/rules/workload-kinds.ts";
+import { keepOnlyBest } from "../../policies/framework/normalize.ts";
+import { MAX_NODE_SCORE, type PluginFactory } from "../../policies/framework/plugin.ts";
+import type { PodInfo } from "../../policies/framework/pod-info.ts";
+import type { SchedulerView } from "../../policies/framework/view.ts";
+import { definePolicy, type PolicyRules } from "../../policies/policy.ts";
+import type { TopologyNode } from "../../topology/topology.ts";
+import { type TrialSetup, zoneOf } from "./setup.ts";
 
 /** In a sample, a node is new and empty with this probability, as after a scale-up or an upgrade. */
 const EMPTY_NODE_PROBABILITY = 0.25;

@@ -2,9 +2,9 @@
  * Chooses the zones and nodes to fail. A trial is skipped if it cannot affect a target, or if it is equivalent to
  * one that runs. A node is also skipped if the loss of its whole zone did no harm.
  */
-import { holdings, type StartingPlacement } from "./placement.js";
-import type { PlannedTrial } from "./plans.js";
-import { type TrialSetup, type TrialTarget, zoneOf } from "./setup.js";
+import { holdings, type StartingPlacement } from "./placement.ts";
+import type { PlannedTrial } from "./plans.ts";
+import { type TrialSetup, type TrialTarget, zoneOf } from "./setup.ts";
 
 export function zonesToFail(setup: TrialSetup, placement: StartingPlacement): readonly string[] {
   const { job, zones, workloads } = setup;

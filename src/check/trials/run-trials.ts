@@ -1,7 +1,7 @@
 /** Runs the trials of one group of workloads, in a worker. docs/concepts/check.md explains the method. */
-import { detectAll, RULES } from "../rules/list.js";
-import { type Change, withConditions, withSlowStarts } from "../timings/other-ends.js";
-import { openTimingsOf } from "../timings/ranges.js";
+import { detectAll, RULES } from "../rules/list.ts";
+import { type Change, withConditions, withSlowStarts } from "../timings/other-ends.ts";
+import { openTimingsOf } from "../timings/ranges.ts";
 import {
   bestPlacement,
   concentratedPlacements,
@@ -10,12 +10,12 @@ import {
   type StartingPlacement,
   sampledPlacements,
   signatureOf,
-} from "./placement.js";
-import { rollsOut } from "./plans.js";
-import { coverageOf, setupOf, type TrialSetup } from "./setup.js";
-import { Simulator } from "./simulator.js";
-import { type Evidence, merged, Trials } from "./trials.js";
-import { coversServices, findingId, type Symptom, type TrialJob, type TrialResults } from "./types.js";
+} from "./placement.ts";
+import { rollsOut } from "./plans.ts";
+import { coverageOf, setupOf, type TrialSetup } from "./setup.ts";
+import { Simulator } from "./simulator.ts";
+import { type Evidence, merged, Trials } from "./trials.ts";
+import { coversServices, findingId, type Symptom, type TrialJob, type TrialResults } from "./types.ts";
 
 /** `part` counts from 0 to `job.parts - 1`. The first two parts are the drains and the rollouts. */
 export function runTrials(job: TrialJob, part: number, simulator = new Simulator(job)): TrialResults {

@@ -1,25 +1,25 @@
 /** What the trials of one job know about its cluster after the pods have started without any failure. */
-import type { PodRow } from "../../base/metrics/replication.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { ApplicationModel } from "../../cluster/applications/rules/model.js";
-import type { MeshRouteModel } from "../../cluster/model/mesh.js";
-import type { Model } from "../../cluster/model/model.js";
-import { Placements } from "../../cluster/results/placement.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { Pod } from "../../kube/api/pods.js";
-import { type ProviderPool, poolFinder } from "../../kube/providers/pools.js";
-import { keepsRunning } from "../../kube/rules/pod-index.js";
-import { selectsOnePod } from "../../kube/rules/service-clients.js";
-import { topLevelObjects } from "../../kube/rules/snapshot/workloads.js";
-import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { belongsToNodes } from "../../remedies/manifests/owners.js";
-import { frozenWorkloads } from "../../remedies/manifests/present-state.js";
-import { warmUpFor } from "../../scenario/init/facts.js";
-import type { TopologyNode } from "../../topology/topology.js";
-import { brokenPodsByWorkload } from "./broken-pods.js";
-import { causeSentence } from "./causes.js";
-import type { Simulator, TrialRun } from "./simulator.js";
-import { type Coverage, coversServices, type TrialJob, type UncheckedService } from "./types.js";
+import type { PodRow } from "../../base/metrics/replication.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { ApplicationModel } from "../../cluster/applications/rules/model.ts";
+import type { MeshRouteModel } from "../../cluster/model/mesh.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { Placements } from "../../cluster/results/placement.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { Pod } from "../../kube/api/pods.ts";
+import { type ProviderPool, poolFinder } from "../../kube/providers/pools.ts";
+import { keepsRunning } from "../../kube/rules/pod-index.ts";
+import { selectsOnePod } from "../../kube/rules/service-clients.ts";
+import { topLevelObjects } from "../../kube/rules/snapshot/workloads.ts";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { belongsToNodes } from "../../remedies/manifests/owners.ts";
+import { frozenWorkloads } from "../../remedies/manifests/present-state.ts";
+import { warmUpFor } from "../../scenario/init/facts.ts";
+import type { TopologyNode } from "../../topology/topology.ts";
+import { brokenPodsByWorkload } from "./broken-pods.ts";
+import { causeSentence } from "./causes.ts";
+import type { Simulator, TrialRun } from "./simulator.ts";
+import { type Coverage, coversServices, type TrialJob, type UncheckedService } from "./types.ts";
 
 /** Pods get this long to become Ready. Idle fast-forward skips the time that they do not need. */
 const START_HORIZON = "3h";

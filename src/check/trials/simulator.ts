@@ -2,28 +2,28 @@
  * Simulates variations of one scenario. A finding's replay has the same fields and manifests as its run, so
  * `seatrial run` gives the same result.
  */
-import { fail, present } from "../../base/assert.js";
-import type { PodRow, Replication } from "../../base/metrics/replication.js";
-import { sortTexts } from "../../base/units/lists.js";
-import type { Cluster } from "../../cluster/cluster.js";
-import type { Model, PolicyModel } from "../../cluster/model/model.js";
-import type { SuccessHistory } from "../../cluster/requests/success-history.js";
-import { runCluster } from "../../cluster/simulate.js";
-import { readManifests } from "../../kube/read/manifests.js";
-import { PodConfiguration } from "../../kube/read/pod-configuration.js";
-import { formatProblem, Problems } from "../../kube/read/problems.js";
-import { NO_FILES, withTexts } from "../../kube/read/texts.js";
-import { generatedDocument } from "../../kube/read/yaml-document.js";
-import type { PodLayout } from "../../placement/sampling/placer.js";
-import { type RepeatedStart, repeatedStart } from "../../placement/sampling/repeated-start.js";
-import { registryWith } from "../../policies/registry.js";
-import { type CompileOverrides, compile } from "../../scenario/compile/compile.js";
-import { validateFields } from "../../scenario/init/fields.js";
-import { mergedFields } from "../../scenario/init/part.js";
-import type { ScenarioFile } from "../../scenario/scenario.js";
-import type { Scenario, ScenarioFields } from "../../scenario/schema/scenario.js";
-import { type Probe, withProbe } from "./probes.js";
-import type { TrialJob } from "./types.js";
+import { fail, present } from "../../base/assert.ts";
+import type { PodRow, Replication } from "../../base/metrics/replication.ts";
+import { sortTexts } from "../../base/units/lists.ts";
+import type { Cluster } from "../../cluster/cluster.ts";
+import type { Model, PolicyModel } from "../../cluster/model/model.ts";
+import type { SuccessHistory } from "../../cluster/requests/success-history.ts";
+import { runCluster } from "../../cluster/simulate.ts";
+import { readManifests } from "../../kube/read/manifests.ts";
+import { PodConfiguration } from "../../kube/read/pod-configuration.ts";
+import { formatProblem, Problems } from "../../kube/read/problems.ts";
+import { NO_FILES, withTexts } from "../../kube/read/texts.ts";
+import { generatedDocument } from "../../kube/read/yaml-document.ts";
+import type { PodLayout } from "../../placement/sampling/placer.ts";
+import { type RepeatedStart, repeatedStart } from "../../placement/sampling/repeated-start.ts";
+import { registryWith } from "../../policies/registry.ts";
+import { type CompileOverrides, compile } from "../../scenario/compile/compile.ts";
+import { validateFields } from "../../scenario/init/fields.ts";
+import { mergedFields } from "../../scenario/init/part.ts";
+import type { ScenarioFile } from "../../scenario/scenario.ts";
+import type { Scenario, ScenarioFields } from "../../scenario/schema/scenario.ts";
+import { type Probe, withProbe } from "./probes.ts";
+import type { TrialJob } from "./types.ts";
 
 export interface TrialRun {
   readonly model: Model;

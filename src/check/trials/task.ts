@@ -1,6 +1,6 @@
 /** The task module with which the worker pool runs one part of a job's trials. */
-import { type JobContext, PLAIN_CONTEXT } from "../../experiments/runner/worker-messages.js";
-import type { TrialJob, TrialResults } from "./types.js";
+import { type JobContext, PLAIN_CONTEXT } from "../../experiments/runner/worker-messages.ts";
+import type { TrialJob, TrialResults } from "./types.ts";
 
 /** `kind` tells it from the simulations of an experiment, with which it shares the workers of the web page. */
 export type TrialsTask = TrialJob & { readonly kind: "trials" };
@@ -10,6 +10,6 @@ export async function runJob(
   part: number,
   context: JobContext = PLAIN_CONTEXT,
 ): Promise<TrialResults> {
-  const { runTrials } = await import("./run-trials.js");
+  const { runTrials } = await import("./run-trials.ts");
   return context.blocking(() => runTrials(job, part));
 }

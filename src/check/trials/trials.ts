@@ -1,22 +1,22 @@
 /** Runs each kind of trial on one placement, and has the outcomes diagnosed. */
 
-import type { Trial } from "../../base/check/result.js";
-import type { Micros } from "../../base/units/time.js";
-import { mergedFields } from "../../scenario/init/part.js";
-import type { ScenarioFields } from "../../scenario/schema/scenario.js";
-import { clusterSymptoms, weaknessesOf } from "../detection/weaknesses.js";
-import { RULES } from "../rules/list.js";
-import { isOutage } from "../timings/conditions.js";
-import { sensitivityOf } from "../timings/sensitivity.js";
-import { drainsOf, firstTimeoutUs, periodEndUs } from "./drains.js";
-import { dependsOnDeletionOrder, refusesAtStart, spotTrials, unluckyUpgrades } from "./exposure.js";
-import type { StartingPlacement } from "./placement.js";
-import { inTurn, type PlannedTrial, rollingUpgrade, rollsOut, type TimedTrial } from "./plans.js";
-import { busiestNodes, nodeFailureRuns, nodesToDrain, zonesToFail } from "./pruning.js";
-import { podsAt, type TrialSetup, type TrialTarget } from "./setup.js";
-import type { Simulator, TrialRun } from "./simulator.js";
-import { coversServices, type Observation, type Symptom } from "./types.js";
-import { measureTarget } from "./workers.js";
+import type { Trial } from "../../base/check/result.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { mergedFields } from "../../scenario/init/part.ts";
+import type { ScenarioFields } from "../../scenario/schema/scenario.ts";
+import { clusterSymptoms, weaknessesOf } from "../detection/weaknesses.ts";
+import { RULES } from "../rules/list.ts";
+import { isOutage } from "../timings/conditions.ts";
+import { sensitivityOf } from "../timings/sensitivity.ts";
+import { drainsOf, firstTimeoutUs, periodEndUs } from "./drains.ts";
+import { dependsOnDeletionOrder, refusesAtStart, spotTrials, unluckyUpgrades } from "./exposure.ts";
+import type { StartingPlacement } from "./placement.ts";
+import { inTurn, type PlannedTrial, rollingUpgrade, rollsOut, type TimedTrial } from "./plans.ts";
+import { busiestNodes, nodeFailureRuns, nodesToDrain, zonesToFail } from "./pruning.ts";
+import { podsAt, type TrialSetup, type TrialTarget } from "./setup.ts";
+import type { Simulator, TrialRun } from "./simulator.ts";
+import { coversServices, type Observation, type Symptom } from "./types.ts";
+import { measureTarget } from "./workers.ts";
 
 const UNLUCKY_DELETIONS =
   "It happens if the ReplicaSet, which picks old pods at random, deletes several in one zone first. The DoNotSchedule constraint then keeps the new pod off the nodes that they have freed.";

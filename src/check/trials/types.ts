@@ -1,15 +1,15 @@
 /** What a worker needs to run the trials of one group of workloads, and what it returns. */
-import type { Finding, Trial, TrialOutcome } from "../../base/check/result.js";
-import type { DrainLimit } from "../../base/metrics/conditions.js";
-import type { MeshModel } from "../../cluster/model/mesh.js";
-import type { ManifestGroup } from "../../kube/read/snapshot.js";
-import type { TextFile } from "../../kube/read/texts.js";
-import type { YamlPath } from "../../kube/read/yaml-document.js";
-import type { BlamedField } from "../../outages/diagnosis/types.js";
-import type { TimingsInput } from "../../scenario/schema/load.js";
-import type { ScenarioFields } from "../../scenario/schema/scenario.js";
-import type { LongLivedClients } from "../long-lived-clients.js";
-import type { RuleName } from "../rules/list.js";
+import type { Finding, Trial, TrialOutcome } from "../../base/check/result.ts";
+import type { DrainLimit } from "../../base/metrics/conditions.ts";
+import type { MeshModel } from "../../cluster/model/mesh.ts";
+import type { ManifestGroup } from "../../kube/read/snapshot.ts";
+import type { TextFile } from "../../kube/read/texts.ts";
+import type { YamlPath } from "../../kube/read/yaml-document.ts";
+import type { BlamedField } from "../../outages/diagnosis/types.ts";
+import type { TimingsInput } from "../../scenario/schema/load.ts";
+import type { ScenarioFields } from "../../scenario/schema/scenario.ts";
+import type { LongLivedClients } from "../long-lived-clients.ts";
+import type { RuleName } from "../rules/list.ts";
 
 /**
  * - `sampled`: a group of workloads by itself, on the placements that the scheduler can produce.

@@ -1,9 +1,9 @@
 /** Writes a node upgrade as the steps of an actor, pool by pool, as each provider runs it. */
-import { formatDuration, HOUR, MINUTE, type Micros } from "../../base/units/time.js";
-import { drainLimitOf, drainsAtOnce, expires, type ProviderPool } from "../../kube/providers/pools.js";
-import { PROVIDERS } from "../../kube/providers/table.js";
-import type { StepInput } from "../../scenario/schema/actors.js";
-import type { TrialSetup } from "./setup.js";
+import { formatDuration, HOUR, MINUTE, type Micros } from "../../base/units/time.ts";
+import { drainLimitOf, drainsAtOnce, expires, type ProviderPool } from "../../kube/providers/pools.ts";
+import { PROVIDERS } from "../../kube/providers/table.ts";
+import type { StepInput } from "../../scenario/schema/actors.ts";
+import type { TrialSetup } from "./setup.ts";
 
 /** The size of a pool whose nodes are not known. It is the smallest round number of which 10% are two nodes. */
 export const ASSUMED_POOL_SIZE = 20;

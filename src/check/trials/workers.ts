@@ -1,17 +1,17 @@
 /** Measures and explains the outage of a worker: a workload that gets no requests, so that only its pods show one. */
 
-import type { Figures } from "../../base/check/result.js";
-import type { FailureRow } from "../../base/metrics/replication.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { replacementStages, roundedStages } from "../../outages/diagnosis/stages.js";
-import { notReplacedText, stagesText } from "../../report/phrases/stages.js";
-import { pendingPods, whyPending } from "../detection/pending-pods.js";
-import type { Impact } from "../rules/rule.js";
-import { FIGURE_STEP_US, inSeconds, isHit, measure } from "./measure.js";
-import type { TimedTrial } from "./plans.js";
-import { podsAt, startedAt, type TrialTarget } from "./setup.js";
-import type { TrialRun } from "./simulator.js";
-import type { Weakness } from "./types.js";
+import type { Figures } from "../../base/check/result.ts";
+import type { FailureRow } from "../../base/metrics/replication.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { replacementStages, roundedStages } from "../../outages/diagnosis/stages.ts";
+import { notReplacedText, stagesText } from "../../report/phrases/stages.ts";
+import { pendingPods, whyPending } from "../detection/pending-pods.ts";
+import type { Impact } from "../rules/rule.ts";
+import { FIGURE_STEP_US, inSeconds, isHit, measure } from "./measure.ts";
+import type { TimedTrial } from "./plans.ts";
+import { podsAt, startedAt, type TrialTarget } from "./setup.ts";
+import type { TrialRun } from "./simulator.ts";
+import type { Weakness } from "./types.ts";
 
 /** Like `measure`, but the figures of a worker have the time in which it has no Ready pod. */
 export function measureTarget(run: TrialRun, timed: TimedTrial, target: TrialTarget): Figures {

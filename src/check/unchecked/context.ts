@@ -1,15 +1,15 @@
 /** What the reasons for not checking something are derived from. */
 
-import type { Omission, OmissionType } from "../../base/problem.js";
-import { newOmission } from "../../base/problem.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { keepsRunning } from "../../kube/rules/pod-index.js";
-import { type ServiceClients, serviceClients } from "../../kube/rules/service-clients.js";
-import { topLevelObjects } from "../../kube/rules/snapshot/workloads.js";
-import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { CheckedCluster } from "../cluster.js";
-import type { Grouping } from "../groups.js";
-import type { Coverage } from "../trials/types.js";
+import type { Omission, OmissionType } from "../../base/problem.ts";
+import { newOmission } from "../../base/problem.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { keepsRunning } from "../../kube/rules/pod-index.ts";
+import { type ServiceClients, serviceClients } from "../../kube/rules/service-clients.ts";
+import { topLevelObjects } from "../../kube/rules/snapshot/workloads.ts";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { CheckedCluster } from "../cluster.ts";
+import type { Grouping } from "../groups.ts";
+import type { Coverage } from "../trials/types.ts";
 
 /** Why a subject is not checked, and whether that matters. */
 export type UncheckedReason = Pick<Omission, "message" | "affectsVerdict">;

@@ -1,19 +1,19 @@
 /** Lists the objects that take part in the trials, but whose behaviour is only partly simulated. */
 
-import { qualifiedName } from "../../base/metrics/subject.js";
-import type { Omission } from "../../base/problem.js";
-import { newOmission } from "../../base/problem.js";
-import { ROLES } from "../../cluster/applications/rules/model.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { ANNOTATION_SCALE_DOWN_DELAY } from "../../kube/api/well-known.js";
-import { keepsRunning } from "../../kube/rules/pod-index.js";
-import { isServiceUnknown, podWebhooks } from "../../kube/rules/pod-webhooks.js";
-import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
-import { subjectOf, workloadKindOf } from "../../kube/rules/workload-kinds.js";
-import { ownerFinder } from "../../remedies/manifests/owners.js";
-import { suspectedQuorums } from "../../scenario/applications/unrecognised.js";
-import type { CheckedCluster } from "../cluster.js";
-import { type Context, type EntryOf, gap, harmless, unscheduled, usersOfSchedulers } from "./context.js";
+import { qualifiedName } from "../../base/metrics/subject.ts";
+import type { Omission } from "../../base/problem.ts";
+import { newOmission } from "../../base/problem.ts";
+import { ROLES } from "../../cluster/applications/rules/model.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { ANNOTATION_SCALE_DOWN_DELAY } from "../../kube/api/well-known.ts";
+import { keepsRunning } from "../../kube/rules/pod-index.ts";
+import { isServiceUnknown, podWebhooks } from "../../kube/rules/pod-webhooks.ts";
+import { controllerOf } from "../../kube/rules/snapshot/controllers.ts";
+import { subjectOf, workloadKindOf } from "../../kube/rules/workload-kinds.ts";
+import { ownerFinder } from "../../remedies/manifests/owners.ts";
+import { suspectedQuorums } from "../../scenario/applications/unrecognised.ts";
+import type { CheckedCluster } from "../cluster.ts";
+import { type Context, type EntryOf, gap, harmless, unscheduled, usersOfSchedulers } from "./context.ts";
 
 export function unknownWebhooks({ model: { objects }, facts }: CheckedCluster, entryOf: EntryOf): Omission[] {
   return podWebhooks(objects)

@@ -3,16 +3,16 @@
  * that the trials covered. `reasons.ts` only explains them, so a case that it does not know is still listed.
  */
 
-import type { Omission } from "../../base/problem.js";
-import { topLevelObjects } from "../../kube/rules/snapshot/workloads.js";
-import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { ownerFinder } from "../../remedies/manifests/owners.js";
-import type { CheckedCluster } from "../cluster.js";
-import type { Grouping } from "../groups.js";
-import type { Coverage } from "../trials/types.js";
-import { contextOf, entryMaker, harmless } from "./context.js";
-import { partlySimulated, unknownWebhooks } from "./features.js";
-import { serviceReason, workloadReason } from "./reasons.js";
+import type { Omission } from "../../base/problem.ts";
+import { topLevelObjects } from "../../kube/rules/snapshot/workloads.ts";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { ownerFinder } from "../../remedies/manifests/owners.ts";
+import type { CheckedCluster } from "../cluster.ts";
+import type { Grouping } from "../groups.ts";
+import type { Coverage } from "../trials/types.ts";
+import { contextOf, entryMaker, harmless } from "./context.ts";
+import { partlySimulated, unknownWebhooks } from "./features.ts";
+import { serviceReason, workloadReason } from "./reasons.ts";
 
 /** `unread` is what the readers left out. The entries that affect the verdict come first. */
 export function listUnchecked(

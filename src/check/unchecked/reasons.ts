@@ -1,12 +1,12 @@
-import { qualifiedName } from "../../base/metrics/subject.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { Service } from "../../kube/api/services.js";
-import { keepsRunning } from "../../kube/rules/pod-index.js";
-import { isForMetrics } from "../../kube/rules/service-clients.js";
-import { isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.js";
-import { belongsToNodes } from "../../remedies/manifests/owners.js";
-import { RUNS_TO_COMPLETION } from "../unread.js";
-import { type Context, gap, harmless, type UncheckedReason, unscheduled } from "./context.js";
+import { qualifiedName } from "../../base/metrics/subject.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { Service } from "../../kube/api/services.ts";
+import { keepsRunning } from "../../kube/rules/pod-index.ts";
+import { isForMetrics } from "../../kube/rules/service-clients.ts";
+import { isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.ts";
+import { belongsToNodes } from "../../remedies/manifests/owners.ts";
+import { RUNS_TO_COMPLETION } from "../unread.ts";
+import { type Context, gap, harmless, type UncheckedReason, unscheduled } from "./context.ts";
 
 export function serviceReason(service: Service, context: Context): UncheckedReason {
   const { namespace, name } = service.metadata;

@@ -1,10 +1,10 @@
 /** Describes a simulated write as the admission webhooks see it. */
-import { present } from "../../base/assert.js";
-import type { Labels } from "../../kube/api/metadata.js";
-import type { ControllerWrite } from "../../kube/api/webhooks.js";
-import type { ClusterCore } from "../core.js";
-import { workloadRecords } from "../store/scale-targets.js";
-import type { ApiWrite } from "../store/writes.js";
+import { present } from "../../base/assert.ts";
+import type { Labels } from "../../kube/api/metadata.ts";
+import type { ControllerWrite } from "../../kube/api/webhooks.ts";
+import type { ClusterCore } from "../core.ts";
+import { workloadRecords } from "../store/scale-targets.ts";
+import type { ApiWrite } from "../store/writes.ts";
 
 export interface AdmittedWrite {
   readonly write: ControllerWrite;

@@ -1,7 +1,7 @@
 /** Finds the centre from which operators and their tools can reach an API server. */
 
-import type { ClusterCore } from "../core.js";
-import { centreAt } from "../network/rules/locations.js";
+import type { ClusterCore } from "../core.ts";
+import { centreAt } from "../network/rules/locations.ts";
 
 /**
  * Returns a powered centre from which a new client can connect to an API server, or -1 if there is none. It prefers

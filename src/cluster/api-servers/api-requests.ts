@@ -1,10 +1,10 @@
 /** API requests and the rate-limited clients that send them. */
 
-import type { Micros } from "../../base/units/time.js";
-import { Inbox } from "../../engine/paused-process.js";
-import type { ApiClient, ClusterCore, RequestDone, RequestOutcome } from "../core.js";
-import type { ApiWrite, ApplyOutcome } from "../store/writes.js";
-import { TokenBucket } from "./token-bucket.js";
+import type { Micros } from "../../base/units/time.ts";
+import { Inbox } from "../../engine/paused-process.ts";
+import type { ApiClient, ClusterCore, RequestDone, RequestOutcome } from "../core.ts";
+import type { ApiWrite, ApplyOutcome } from "../store/writes.ts";
+import { TokenBucket } from "./token-bucket.ts";
 
 export interface Request {
   readonly client: Client;

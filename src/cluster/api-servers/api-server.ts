@@ -1,11 +1,11 @@
 /** The state of one kube-apiserver: its process, its connections to etcd and its in-flight requests. */
-import { present } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import type { Client, Request } from "./api-requests.js";
-import { EtcdClients, RESOURCES } from "./etcd-clients.js";
-import { ListQueue, Writers } from "./in-flight.js";
-import { Rejections } from "./rejections.js";
+import { present } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Client, Request } from "./api-requests.ts";
+import { EtcdClients, RESOURCES } from "./etcd-clients.ts";
+import { ListQueue, Writers } from "./in-flight.ts";
+import { Rejections } from "./rejections.ts";
 
 /**
  * The server id is part of the index of each random number for etcd reconnections. With more API servers than

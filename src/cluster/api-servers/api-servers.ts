@@ -2,17 +2,17 @@
  * The API servers as the rest of the cluster sees them: which server each centre uses, how failures affect
  * their processes, and what happens when etcd is restored to an earlier state.
  */
-import { present } from "../../base/assert.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { Api, ApiClient, ClusterCore } from "../core.js";
-import { StoreHistory } from "../store/history.js";
-import type { ApiChange } from "../store/writes.js";
-import { Client } from "./api-requests.js";
-import { Server } from "./api-server.js";
-import { AppliedLog } from "./applied-log.js";
-import { CentreWatches } from "./centre-watches.js";
-import { EtcdEndpoints } from "./etcd-endpoints.js";
-import { RoundTrips } from "./round-trips.js";
+import { present } from "../../base/assert.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { Api, ApiClient, ClusterCore } from "../core.ts";
+import { StoreHistory } from "../store/history.ts";
+import type { ApiChange } from "../store/writes.ts";
+import { Client } from "./api-requests.ts";
+import { Server } from "./api-server.ts";
+import { AppliedLog } from "./applied-log.ts";
+import { CentreWatches } from "./centre-watches.ts";
+import { EtcdEndpoints } from "./etcd-endpoints.ts";
+import { RoundTrips } from "./round-trips.ts";
 
 /**
  * An HTTP/2 client pings a connection that has been idle for 30 s, and closes it if there is no reply within

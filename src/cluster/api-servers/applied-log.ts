@@ -3,10 +3,10 @@
  * the store revision that resulted. All etcd members share one object store, which changes when the first
  * member applies an entry. The other members reach that revision when they apply the same entry.
  */
-import { IdMap } from "../../engine/id-map.js";
-import type { ClusterCore } from "../core.js";
-import type { StoreHistory } from "../store/history.js";
-import type { Request } from "./api-requests.js";
+import { IdMap } from "../../engine/id-map.ts";
+import type { ClusterCore } from "../core.ts";
+import type { StoreHistory } from "../store/history.ts";
+import type { Request } from "./api-requests.ts";
 
 export class AppliedLog {
   readonly #core: ClusterCore;

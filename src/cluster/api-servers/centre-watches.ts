@@ -4,16 +4,16 @@
  * it has connected to one again.
  */
 
-import { assert, fail } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import { mean } from "../../engine/variates.js";
-import type { ClusterCore } from "../core.js";
-import { centreAt, isForeign, locationCount, nodeAt } from "../network/rules/locations.js";
-import type { ApiChange } from "../store/writes.js";
-import type { Server } from "./api-server.js";
-import { CACHED_READ_COST_RATIO, relistCost } from "./in-flight.js";
-import { FIRST_RELIST_SPREAD_US } from "./reconnection.js";
-import { WatchClients } from "./watch-clients.js";
+import { assert, fail } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { mean } from "../../engine/variates.ts";
+import type { ClusterCore } from "../core.ts";
+import { centreAt, isForeign, locationCount, nodeAt } from "../network/rules/locations.ts";
+import type { ApiChange } from "../store/writes.ts";
+import type { Server } from "./api-server.ts";
+import { CACHED_READ_COST_RATIO, relistCost } from "./in-flight.ts";
+import { FIRST_RELIST_SPREAD_US } from "./reconnection.ts";
+import { WatchClients } from "./watch-clients.ts";
 
 interface CentreWatch {
   /** The API server in use, or -1. */

@@ -3,9 +3,9 @@
  * reconnects with its own back-off. This was measured on a real cluster: after an etcd outage of 120 s,
  * Leases could be written 55 s after etcd returned, and pods after 61 s.
  */
-import type { Micros } from "../../base/units/time.js";
-import type { ApiWrite } from "../store/writes.js";
-import { reconnectedUs, type SampleWait } from "./reconnection.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { ApiWrite } from "../store/writes.ts";
+import { reconnectedUs, type SampleWait } from "./reconnection.ts";
 
 /** The resource types that are modelled with separate connections. */
 export const RESOURCES = ["leases", "pods", "others"] as const;

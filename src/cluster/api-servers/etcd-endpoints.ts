@@ -5,10 +5,10 @@
  * servers spread their requests over their members, and fail their readiness check.
  */
 
-import type { ClusterCore } from "../core.js";
-import { centreAt } from "../network/rules/locations.js";
-import type { Server } from "./api-server.js";
-import type { EtcdState } from "./etcd-clients.js";
+import type { ClusterCore } from "../core.ts";
+import { centreAt } from "../network/rules/locations.ts";
+import type { Server } from "./api-server.ts";
+import type { EtcdState } from "./etcd-clients.ts";
 
 export class EtcdEndpoints {
   readonly #core: ClusterCore;

@@ -6,7 +6,7 @@
  * API Priority and Fairness, which divides the limits among clients and queues requests before rejecting
  * them, is not modelled.
  */
-import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
+import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.ts";
 
 /**
  * The cost of a read from the watch cache, as a fraction of the cost of a write. Reading a Node and patching

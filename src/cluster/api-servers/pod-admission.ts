@@ -6,11 +6,11 @@
  * admission sees only new pods.
  */
 
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { type PodRejection, rejectionReason } from "../../base/metrics/pod-rejection.js";
-import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { ClusterCore } from "../core.js";
-import type { NewPod } from "../store/writes.js";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import { type PodRejection, rejectionReason } from "../../base/metrics/pod-rejection.ts";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { ClusterCore } from "../core.ts";
+import type { NewPod } from "../store/writes.ts";
 
 export class PodAdmission {
   readonly #core: ClusterCore;

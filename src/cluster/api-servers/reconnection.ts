@@ -2,7 +2,7 @@
  * Computes the time at which a client reconnects after a server outage. Clients are not notified that the
  * server is back, so the time follows from their exponential back-off.
  */
-import { type Micros, SECOND } from "../../base/units/time.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
 
 /** Returns a uniform random number in [0, 1) for the jitter of the n-th back-off wait. */
 export type SampleWait = (nth: number) => number;

@@ -3,9 +3,9 @@
  * of rejected requests. The condition begins with the first rejection, and ends once the server has rejected
  * nothing for at least 2 s.
  */
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import type { ListQueue } from "./in-flight.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import type { ListQueue } from "./in-flight.ts";
 
 /** The interval at which to check whether the overload has ended. */
 const CHECK_PERIOD_US = 2 * SECOND;

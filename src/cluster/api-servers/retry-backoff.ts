@@ -1,5 +1,5 @@
 /** The back-off between failed attempts, as in the kubelet's lease client: 200 ms, doubling up to 7 s. */
-import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
+import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.ts";
 
 const FIRST_US = 200 * MILLISECOND;
 const MAX_US = 7 * SECOND;

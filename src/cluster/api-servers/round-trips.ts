@@ -6,17 +6,17 @@
  * response is sent once that member has applied it. A client that gets no response within its timeout gives
  * up, but the write may still take effect.
  */
-import { present } from "../../base/assert.js";
-import { MILLISECOND, SECOND } from "../../base/units/time.js";
-import { SlotTable } from "../../engine/slots.js";
-import type { ClusterCore, RequestOutcome } from "../core.js";
-import type { ApiWrite } from "../store/writes.js";
-import type { Request } from "./api-requests.js";
-import type { Server } from "./api-server.js";
-import type { AppliedLog } from "./applied-log.js";
-import type { CentreWatches } from "./centre-watches.js";
-import { resourceOf } from "./etcd-clients.js";
-import { CACHED_READ_COST_RATIO, MAX_RETRIES, RETRY_AFTER_US } from "./in-flight.js";
+import { present } from "../../base/assert.ts";
+import { MILLISECOND, SECOND } from "../../base/units/time.ts";
+import { SlotTable } from "../../engine/slots.ts";
+import type { ClusterCore, RequestOutcome } from "../core.ts";
+import type { ApiWrite } from "../store/writes.ts";
+import type { Request } from "./api-requests.ts";
+import type { Server } from "./api-server.ts";
+import type { AppliedLog } from "./applied-log.ts";
+import type { CentreWatches } from "./centre-watches.ts";
+import { resourceOf } from "./etcd-clients.ts";
+import { CACHED_READ_COST_RATIO, MAX_RETRIES, RETRY_AFTER_US } from "./in-flight.ts";
 
 /** The interval at which client timeouts are checked, and therefore their precision. */
 const SWEEP_US = SECOND;

@@ -2,8 +2,8 @@
  * client-go's token bucket rate limiter (flowcontrol). Callers reserve a token and are told when they may use
  * it.
  */
-import type { Micros } from "../../base/units/time.js";
-import { SECOND } from "../../base/units/time.js";
+import type { Micros } from "../../base/units/time.ts";
+import { SECOND } from "../../base/units/time.ts";
 
 export class TokenBucket {
   readonly #perSecond: number;

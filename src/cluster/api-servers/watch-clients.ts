@@ -3,12 +3,12 @@
  * same event. After an API server's process has died, each one reconnects with its own back-off and then
  * receives the changes that it missed.
  */
-import { assert } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import type { CounterBasedStream } from "../../engine/random.js";
-import type { Clock } from "../core.js";
-import type { ApiChange } from "../store/writes.js";
-import { RelistBackoff, relistedUs } from "./reconnection.js";
+import { assert } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { CounterBasedStream } from "../../engine/random.ts";
+import type { Clock } from "../core.ts";
+import type { ApiChange } from "../store/writes.ts";
+import { RelistBackoff, relistedUs } from "./reconnection.ts";
 
 type Listener = (centre: number, change: ApiChange) => void;
 

@@ -13,16 +13,16 @@
  * other writes pass until it has had an endpoint, which it could otherwise never get.
  */
 
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { ControllerWrite, Webhook } from "../../kube/api/webhooks.js";
-import { calledWebhooks, type PodWebhook } from "../../kube/rules/pod-webhooks.js";
-import type { ClusterCore, WebhookAnswer } from "../core.js";
-import { centreAt, isForeign } from "../network/rules/locations.js";
-import type { ApiWrite, NewPod } from "../store/writes.js";
-import { IN_CLUSTER } from "../traffic/in-cluster-clients.js";
-import type { RequestOutcomes } from "../traffic/request-outcomes.js";
-import { isSilent } from "../traffic/request-path.js";
-import { type AdmittedWrite, admittedWrite } from "./admitted-writes.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { ControllerWrite, Webhook } from "../../kube/api/webhooks.ts";
+import { calledWebhooks, type PodWebhook } from "../../kube/rules/pod-webhooks.ts";
+import type { ClusterCore, WebhookAnswer } from "../core.ts";
+import { centreAt, isForeign } from "../network/rules/locations.ts";
+import type { ApiWrite, NewPod } from "../store/writes.ts";
+import { IN_CLUSTER } from "../traffic/in-cluster-clients.ts";
+import type { RequestOutcomes } from "../traffic/request-outcomes.ts";
+import { isSilent } from "../traffic/request-path.ts";
+import { type AdmittedWrite, admittedWrite } from "./admitted-writes.ts";
 
 interface CalledWebhook extends PodWebhook {
   /** The id of the webhook's Service, or -1 if the manifests do not contain it. */

@@ -1,11 +1,11 @@
 /** Notifies the other components and the results of what has changed in an application since its last update. */
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import type { Micros } from "../../base/units/time.js";
-import { clusterNames } from "../../topology/topology.js";
-import type { ClusterCore } from "../core.js";
-import type { PodRecord } from "../store/records.js";
-import type { Application, Outage } from "./application.js";
-import type { ApplicationModel, ApplicationService } from "./rules/model.js";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { clusterNames } from "../../topology/topology.ts";
+import type { ClusterCore } from "../core.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { Application, Outage } from "./application.ts";
+import type { ApplicationModel, ApplicationService } from "./rules/model.ts";
 
 /** An application, and what has been announced about it so far. */
 export interface Entry {

@@ -1,28 +1,28 @@
 /** The state of one application during a run: its leader, the pods that serve, and the leader's label. */
 
-import type { DataDamage } from "../../base/failures/fault-injector.js";
-import type { CauseName } from "../../base/metrics/conditions.js";
-import { measurement } from "../../base/metrics/metric-table.js";
-import { shortLived } from "../../base/units/short-lived.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { ApiClient, ClusterCore } from "../core.js";
-import type { PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import type { Damage } from "./damage.js";
-import { DataSteps } from "./data-steps.js";
-import { createElection, type Election } from "./elections.js";
-import { Leadership } from "./leadership.js";
-import type { LinkShares } from "./link-shares.js";
-import { type Member, Members } from "./members.js";
-import { Partitions } from "./partitions.js";
-import { Removals } from "./removals.js";
-import { Replication } from "./replication.js";
-import { Rivals } from "./rivals.js";
-import type { ApplicationModel, Role } from "./rules/model.js";
-import { stalledBy, throttled, toPrimary, type WritePlan } from "./rules/write-plan.js";
-import { Shards } from "./shards.js";
-import { NO_DATA } from "./write-log.js";
-import { planWrite } from "./write-routes.js";
+import type { DataDamage } from "../../base/failures/fault-injector.ts";
+import type { CauseName } from "../../base/metrics/conditions.ts";
+import { measurement } from "../../base/metrics/metric-table.ts";
+import { shortLived } from "../../base/units/short-lived.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { ApiClient, ClusterCore } from "../core.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import type { Damage } from "./damage.ts";
+import { DataSteps } from "./data-steps.ts";
+import { createElection, type Election } from "./elections.ts";
+import { Leadership } from "./leadership.ts";
+import type { LinkShares } from "./link-shares.ts";
+import { type Member, Members } from "./members.ts";
+import { Partitions } from "./partitions.ts";
+import { Removals } from "./removals.ts";
+import { Replication } from "./replication.ts";
+import { Rivals } from "./rivals.ts";
+import type { ApplicationModel, Role } from "./rules/model.ts";
+import { stalledBy, throttled, toPrimary, type WritePlan } from "./rules/write-plan.ts";
+import { Shards } from "./shards.ts";
+import { NO_DATA } from "./write-log.ts";
+import { planWrite } from "./write-routes.ts";
 
 const LABEL_RETRY_US = SECOND;
 

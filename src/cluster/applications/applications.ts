@@ -7,39 +7,39 @@
  * controller which pod has the primary's label.
  */
 
-import { assert, present } from "../../base/assert.js";
-import type { DataDamage } from "../../base/failures/fault-injector.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import type { Measurement } from "../../base/metrics/metric-table.js";
-import type { StorageFault } from "../../base/metrics/storage-faults.js";
-import { everyPair } from "../../base/units/lists.js";
-import { shortLived } from "../../base/units/short-lived.js";
-import type { Micros } from "../../base/units/time.js";
-import type { VolumeTable } from "../../policies/framework/volumes.js";
-import { clusterOfCentre } from "../../topology/topology.js";
-import type { ClusterCore, RoleLabels } from "../core.js";
-import type { StartedPods } from "../discovery/discovery.js";
-import type { PoweredPlace } from "../failures/failures.js";
-import { onEachInTurn, refused, type StepDone } from "../manual-actions/step-outcomes.js";
-import type { PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import type { ObservedEndpoints, ServingPods } from "../traffic/endpoints.js";
-import { ExternalServices } from "../traffic/external-services.js";
-import type { EndpointDetails } from "../traffic/rules/endpoint-choice.js";
-import { ReplicatedVolumes } from "../volumes/replicated-volumes.js";
-import { dataSurvives, type EndedPods } from "../volumes/stored-data.js";
-import { volumeLosses, withVolumeLosses } from "../volumes/volume-losses.js";
-import { Announcements, type Entry, viewOf } from "./announcements.js";
-import { Application, type NamedOutage } from "./application.js";
-import { CentreStores } from "./centre-stores.js";
-import { type Commit, Commits } from "./commit.js";
-import { combinedMetrics, separateInstances } from "./instances.js";
-import { LinkShares } from "./link-shares.js";
-import type { Machines } from "./placed-store.js";
-import { PlacedStores } from "./placed-stores.js";
-import { PodServing } from "./pod-serving.js";
-import { isSelected } from "./rules/labels.js";
+import { assert, present } from "../../base/assert.ts";
+import type { DataDamage } from "../../base/failures/fault-injector.ts";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import type { Measurement } from "../../base/metrics/metric-table.ts";
+import type { StorageFault } from "../../base/metrics/storage-faults.ts";
+import { everyPair } from "../../base/units/lists.ts";
+import { shortLived } from "../../base/units/short-lived.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { VolumeTable } from "../../policies/framework/volumes.ts";
+import { clusterOfCentre } from "../../topology/topology.ts";
+import type { ClusterCore, RoleLabels } from "../core.ts";
+import type { StartedPods } from "../discovery/discovery.ts";
+import type { PoweredPlace } from "../failures/failures.ts";
+import { onEachInTurn, refused, type StepDone } from "../manual-actions/step-outcomes.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import type { ObservedEndpoints, ServingPods } from "../traffic/endpoints.ts";
+import { ExternalServices } from "../traffic/external-services.ts";
+import type { EndpointDetails } from "../traffic/rules/endpoint-choice.ts";
+import { ReplicatedVolumes } from "../volumes/replicated-volumes.ts";
+import { dataSurvives, type EndedPods } from "../volumes/stored-data.ts";
+import { volumeLosses, withVolumeLosses } from "../volumes/volume-losses.ts";
+import { Announcements, type Entry, viewOf } from "./announcements.ts";
+import { Application, type NamedOutage } from "./application.ts";
+import { CentreStores } from "./centre-stores.ts";
+import { type Commit, Commits } from "./commit.ts";
+import { combinedMetrics, separateInstances } from "./instances.ts";
+import { LinkShares } from "./link-shares.ts";
+import type { Machines } from "./placed-store.ts";
+import { PlacedStores } from "./placed-stores.ts";
+import { PodServing } from "./pod-serving.ts";
+import { isSelected } from "./rules/labels.ts";
 import {
   type ApplicationModel,
   type ApplicationService,
@@ -47,7 +47,7 @@ import {
   hasOneCopy,
   instancesOf,
   type Role,
-} from "./rules/model.js";
+} from "./rules/model.ts";
 
 /** The applications of one cluster. */
 interface ClusterIndex {

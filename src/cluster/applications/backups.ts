@@ -3,14 +3,14 @@
  * a restore takes, and what it loses. A failure can come just before the next backup, so the last one is taken to be a whole interval old.
  * That also holds for an interval that is longer than the run.
  */
-import { present } from "../../base/assert.js";
-import type { DataDamage } from "../../base/failures/fault-injector.js";
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import type { CopyChoice, CopySource } from "../../base/metrics/damage-facts.js";
-import type { Micros } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import type { DataLoss } from "../results/data-loss.js";
-import { combinedDamage, type Damage, stagesOf } from "./damage.js";
+import { present } from "../../base/assert.ts";
+import type { DataDamage } from "../../base/failures/fault-injector.ts";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import type { CopyChoice, CopySource } from "../../base/metrics/damage-facts.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import type { DataLoss } from "../results/data-loss.ts";
+import { combinedDamage, type Damage, stagesOf } from "./damage.ts";
 import {
   backupGapUs,
   gapClosedForDamageUs,
@@ -18,10 +18,10 @@ import {
   newestFirst,
   restoreOf,
   usableForUs,
-} from "./rules/clean-copies.js";
-import type { BackupModel, RecoveryModel, StoreModel } from "./rules/model.js";
-import { assumedCopyUs } from "./rules/step-times.js";
-import type { Copy, WriteLog } from "./write-log.js";
+} from "./rules/clean-copies.ts";
+import type { BackupModel, RecoveryModel, StoreModel } from "./rules/model.ts";
+import { assumedCopyUs } from "./rules/step-times.ts";
+import type { Copy, WriteLog } from "./write-log.ts";
 
 /** Whether the copies that these centres keep can be read or written. */
 export type Reach = (centres: readonly number[]) => boolean;

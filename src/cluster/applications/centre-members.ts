@@ -1,11 +1,11 @@
 /** The members of a store that are centres instead of pods. Each runs while its centre has power. */
-import type { Micros } from "../../base/units/time.js";
-import { clusterOfCentre } from "../../topology/topology.js";
-import type { ClusterCore } from "../core.js";
-import { Heartbeats } from "./heartbeats.js";
-import type { Replica, Replicas } from "./replicas.js";
-import type { CentreStoreModel } from "./rules/model.js";
-import { majorityOf } from "./rules/quorum.js";
+import type { Micros } from "../../base/units/time.ts";
+import { clusterOfCentre } from "../../topology/topology.ts";
+import type { ClusterCore } from "../core.ts";
+import { Heartbeats } from "./heartbeats.ts";
+import type { Replica, Replicas } from "./replicas.ts";
+import type { CentreStoreModel } from "./rules/model.ts";
+import { majorityOf } from "./rules/quorum.ts";
 
 export interface CentreMember extends Replica {
   readonly centre: number;

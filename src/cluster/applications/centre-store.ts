@@ -5,16 +5,16 @@
  * There is no election. A copy stands in for a lost primary only for a pod that does not wait for that primary: one that
  * has started since, that runs in another cluster, or that has a failover of its own.
  */
-import type { CauseName } from "../../base/metrics/conditions.js";
-import type { Micros } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import { type DataResults, PrimaryLosses } from "../results/data-loss.js";
-import type { PodRecord } from "../store/records.js";
-import { type CentreMember, CentreMembers } from "./centre-members.js";
-import type { LinkShares } from "./link-shares.js";
-import { Replication } from "./replication.js";
-import type { CentreStoreModel } from "./rules/model.js";
-import { confirmedAfter, stalledBy, toPrimary, type WritePlan } from "./rules/write-plan.js";
+import type { CauseName } from "../../base/metrics/conditions.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import { type DataResults, PrimaryLosses } from "../results/data-loss.ts";
+import type { PodRecord } from "../store/records.ts";
+import { type CentreMember, CentreMembers } from "./centre-members.ts";
+import type { LinkShares } from "./link-shares.ts";
+import { Replication } from "./replication.ts";
+import type { CentreStoreModel } from "./rules/model.ts";
+import { confirmedAfter, stalledBy, toPrimary, type WritePlan } from "./rules/write-plan.ts";
 
 /** The pods through which requests reach a store. */
 export interface StorePods {

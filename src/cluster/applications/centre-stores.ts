@@ -1,12 +1,12 @@
 /** Keeps the stores whose members are centres up to date, and notifies the pods of their workloads of each change. */
-import { present } from "../../base/assert.js";
-import type { CauseName } from "../../base/metrics/conditions.js";
-import type { Micros } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import { centreStoresOf } from "../model/data.js";
-import type { PodRecord } from "../store/records.js";
-import { type Access, CentreStore, type StorePods } from "./centre-store.js";
-import type { LinkShares } from "./link-shares.js";
+import { present } from "../../base/assert.ts";
+import type { CauseName } from "../../base/metrics/conditions.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import { centreStoresOf } from "../model/data.ts";
+import type { PodRecord } from "../store/records.ts";
+import { type Access, CentreStore, type StorePods } from "./centre-store.ts";
+import type { LinkShares } from "./link-shares.ts";
 
 interface Entry {
   readonly store: CentreStore;

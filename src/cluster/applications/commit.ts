@@ -4,11 +4,11 @@
  */
 
 import { greatest } from "d3-array";
-import type { SlowedCommit } from "../../base/metrics/replication.js";
-import type { Micros } from "../../base/units/time.js";
-import { meanDelayUs } from "../../topology/routing.js";
-import type { Network } from "../core.js";
-import type { Hop, Hops } from "../network/hops.js";
+import type { SlowedCommit } from "../../base/metrics/replication.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { meanDelayUs } from "../../topology/routing.ts";
+import type { Network } from "../core.ts";
+import type { Hop, Hops } from "../network/hops.ts";
 import {
   failureAfter,
   failureProbability,
@@ -21,8 +21,8 @@ import {
   SILENCE_US,
   sequence,
   withTimeout,
-} from "../network/rules/outcome.js";
-import { readPlanOf, type Stages, type Wait, type WritePlan } from "./rules/write-plan.js";
+} from "../network/rules/outcome.ts";
+import { readPlanOf, type Stages, type Wait, type WritePlan } from "./rules/write-plan.ts";
 
 export interface AwaitedLink extends Hop {
   readonly from: number;

@@ -1,10 +1,10 @@
 /** Applies one rule of replication: which replicas confirm the writes, and how long these wait for one that is missing. */
-import { everyPair } from "../../base/units/lists.js";
-import type { Micros } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import type { Replica, Replicas } from "./replicas.js";
-import { namesReplicas, type ReplicationModel, type StoreModel } from "./rules/model.js";
-import type { Wait } from "./rules/write-plan.js";
+import { everyPair } from "../../base/units/lists.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Replica, Replicas } from "./replicas.ts";
+import { namesReplicas, type ReplicationModel, type StoreModel } from "./rules/model.ts";
+import type { Wait } from "./rules/write-plan.ts";
 
 interface Situation<One> {
   readonly isNewLeader: boolean;

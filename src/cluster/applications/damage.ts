@@ -1,7 +1,7 @@
 /** One damage of a store's data, from its notice until the restored store accepts writes. */
-import type { DataDamage } from "../../base/failures/fault-injector.js";
-import type { CleanCopy, OtherCopies, RestoreStage } from "../../base/metrics/damage-facts.js";
-import type { Micros } from "../../base/units/time.js";
+import type { DataDamage } from "../../base/failures/fault-injector.ts";
+import type { CleanCopy, OtherCopies, RestoreStage } from "../../base/metrics/damage-facts.ts";
+import type { Micros } from "../../base/units/time.ts";
 
 /** A restore that has begun, with the copies that it did not take. */
 export interface Restore {

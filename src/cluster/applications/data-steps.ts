@@ -3,15 +3,15 @@
  * while, as a person would, and is then refused.
  */
 
-import type { CauseName, ConditionRow } from "../../base/metrics/conditions.js";
-import type { StorageFault } from "../../base/metrics/storage-faults.js";
-import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
-import { clusterOfCentre } from "../../topology/topology.js";
-import type { ClusterCore } from "../core.js";
-import { actedIf, refused, type StepDone } from "../manual-actions/step-outcomes.js";
-import type { PodRecord } from "../store/records.js";
-import type { ApplicationModel, DataStep } from "./rules/model.js";
-import { type ApplicationParts, type Attempt, type Progress, StepActions } from "./step-actions.js";
+import type { CauseName, ConditionRow } from "../../base/metrics/conditions.ts";
+import type { StorageFault } from "../../base/metrics/storage-faults.ts";
+import { MINUTE, type Micros, SECOND } from "../../base/units/time.ts";
+import { clusterOfCentre } from "../../topology/topology.ts";
+import type { ClusterCore } from "../core.ts";
+import { actedIf, refused, type StepDone } from "../manual-actions/step-outcomes.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ApplicationModel, DataStep } from "./rules/model.ts";
+import { type ApplicationParts, type Attempt, type Progress, StepActions } from "./step-actions.ts";
 
 /** How long a step is tried again. It outlasts the elections that follow the step before it. */
 const RETRY_US = MINUTE;

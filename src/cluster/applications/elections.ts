@@ -1,12 +1,12 @@
 /** The ways in which an application keeps or replaces its leader within its primary cluster. */
-import { unreachable } from "../../base/assert.js";
-import type { CauseName } from "../../base/metrics/conditions.js";
-import type { ClusterCore } from "../core.js";
-import type { PodRecord } from "../store/records.js";
-import { Lock } from "./lock.js";
-import type { Member, Members } from "./members.js";
-import type { ApplicationModel } from "./rules/model.js";
-import { winsElection } from "./rules/quorum.js";
+import { unreachable } from "../../base/assert.ts";
+import type { CauseName } from "../../base/metrics/conditions.ts";
+import type { ClusterCore } from "../core.ts";
+import type { PodRecord } from "../store/records.ts";
+import { Lock } from "./lock.ts";
+import type { Member, Members } from "./members.ts";
+import type { ApplicationModel } from "./rules/model.ts";
+import { winsElection } from "./rules/quorum.ts";
 
 export interface Election {
   readonly lock?: Lock;

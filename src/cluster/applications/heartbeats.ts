@@ -2,16 +2,16 @@
  * Applies the timeouts of a store to slow and lossy paths. A silence that will outlast a timeout counts as a network
  * partition from its start, so the usual timers of a failover run once. Shorter ones only delay the commits.
  */
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { mean } from "../../engine/variates.js";
-import { clusterOfCentre } from "../../topology/topology.js";
-import type { ClusterCore } from "../core.js";
-import { losslessUs } from "./commit.js";
-import { type Hosts, hostsOf } from "./hosts.js";
-import type { ApplicationModel } from "./rules/model.js";
-import { majorityOf } from "./rules/quorum.js";
-import { allOf, type Stages } from "./rules/write-plan.js";
-import { type Check, Silences } from "./silences.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { mean } from "../../engine/variates.ts";
+import { clusterOfCentre } from "../../topology/topology.ts";
+import type { ClusterCore } from "../core.ts";
+import { losslessUs } from "./commit.ts";
+import { type Hosts, hostsOf } from "./hosts.ts";
+import type { ApplicationModel } from "./rules/model.ts";
+import { majorityOf } from "./rules/quorum.ts";
+import { allOf, type Stages } from "./rules/write-plan.ts";
+import { type Check, Silences } from "./silences.ts";
 
 /** The default of PostgreSQL's wal_receiver_timeout, MySQL's replica_net_timeout and Redis's repl-timeout. */
 const REPLICATION_TIMEOUT_US = 60 * SECOND;

@@ -1,6 +1,6 @@
 /** The machines on which the members of a store run: the cluster's nodes, or one outside the cluster in each centre. */
-import type { ClusterCore } from "../core.js";
-import type { ApplicationModel } from "./rules/model.js";
+import type { ClusterCore } from "../core.ts";
+import type { ApplicationModel } from "./rules/model.ts";
 
 export interface Hosts {
   /** Returns -1 for the host -1. */

@@ -1,6 +1,6 @@
 /** An application whose clusters do not replicate to each other is simulated once for each of them. */
-import type { Measurement } from "../../base/metrics/metric-table.js";
-import type { ApplicationModel } from "./rules/model.js";
+import type { Measurement } from "../../base/metrics/metric-table.ts";
+import type { ApplicationModel } from "./rules/model.ts";
 
 export function separateInstances(model: ApplicationModel): ApplicationModel[] {
   const {

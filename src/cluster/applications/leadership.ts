@@ -3,17 +3,17 @@
  * of the loss and the promotion of a successor. Between them it waits for as long as no member is electable.
  * The application's own protocol is not simulated message by message.
  */
-import type { CauseName } from "../../base/metrics/conditions.js";
-import type { Micros } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
-import { quantile } from "../../engine/variates.js";
-import type { ClusterCore } from "../core.js";
-import type { Election } from "./elections.js";
-import type { Member, Members } from "./members.js";
-import type { Replication } from "./replication.js";
-import type { Rivals } from "./rivals.js";
-import type { ApplicationModel } from "./rules/model.js";
-import { NO_DATA } from "./write-log.js";
+import type { CauseName } from "../../base/metrics/conditions.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { Variate } from "../../base/units/variate.ts";
+import { quantile } from "../../engine/variates.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Election } from "./elections.ts";
+import type { Member, Members } from "./members.ts";
+import type { Replication } from "./replication.ts";
+import type { Rivals } from "./rivals.ts";
+import type { ApplicationModel } from "./rules/model.ts";
+import { NO_DATA } from "./write-log.ts";
 
 export class Leadership {
   /** The last member that was promoted. It may be down or have stepped down. */

@@ -2,9 +2,9 @@
  * What the members do that a forced step has gone on without. They learn of the step only when they reach the members
  * that it kept, so until then they can have a primary of their own (rivals.ts).
  */
-import type { Member, Members } from "./members.js";
-import type { Procedure } from "./rules/procedures.js";
-import { NO_DATA } from "./write-log.js";
+import type { Member, Members } from "./members.ts";
+import type { Procedure } from "./rules/procedures.ts";
+import { NO_DATA } from "./write-log.ts";
 
 interface State {
   readonly rule: Procedure["leftOut"];

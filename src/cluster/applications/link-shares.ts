@@ -1,6 +1,6 @@
 /** Divides the bandwidth of each link equally between the transfers of all applications that cross it. */
-import type { Link } from "../../topology/topology.js";
-import type { Network } from "../core.js";
+import type { Link } from "../../topology/topology.ts";
+import type { Network } from "../core.ts";
 
 /** The centres from which and to which data is copied. */
 export type Flow = readonly [from: number, to: number];

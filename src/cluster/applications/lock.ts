@@ -3,12 +3,12 @@
  * published, and the list of members for failsafe mode. The primary writes all three with each renewal (update_lock in
  * patroni/ha.py). Renewals are not events: the state is brought up to date whenever something else changes.
  */
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { mean } from "../../engine/variates.js";
-import type { ClusterCore } from "../core.js";
-import type { PodRecord } from "../store/records.js";
-import type { Member, Members } from "./members.js";
-import type { ApplicationModel } from "./rules/model.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { mean } from "../../engine/variates.ts";
+import type { ClusterCore } from "../core.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { Member, Members } from "./members.ts";
+import type { ApplicationModel } from "./rules/model.ts";
 
 /** A member's record in the store. */
 interface Registration {

@@ -5,18 +5,18 @@
  * docs/src/replica_cluster.md).
  */
 
-import { present } from "../../base/assert.js";
-import { everyPair } from "../../base/units/lists.js";
-import type { Micros } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import type { PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import { startsEmpty } from "../volumes/stored-data.js";
-import { Heartbeats } from "./heartbeats.js";
-import { LeftOut } from "./left-out.js";
-import { OldSide } from "./old-side.js";
-import type { Replica, Replicas } from "./replicas.js";
-import type { DataStorage } from "./rules/model.js";
+import { present } from "../../base/assert.ts";
+import { everyPair } from "../../base/units/lists.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import { startsEmpty } from "../volumes/stored-data.ts";
+import { Heartbeats } from "./heartbeats.ts";
+import { LeftOut } from "./left-out.ts";
+import { OldSide } from "./old-side.ts";
+import type { Replica, Replicas } from "./replicas.ts";
+import type { DataStorage } from "./rules/model.ts";
 import {
   type ApplicationModel,
   type DataStep,
@@ -25,11 +25,11 @@ import {
   instancesOf,
   ROLES,
   type Role,
-} from "./rules/model.js";
-import type { Procedure } from "./rules/procedures.js";
-import { majorityOf, reachesQuorum } from "./rules/quorum.js";
-import { Voters } from "./voters.js";
-import { NO_DATA } from "./write-log.js";
+} from "./rules/model.ts";
+import type { Procedure } from "./rules/procedures.ts";
+import { majorityOf, reachesQuorum } from "./rules/quorum.ts";
+import { Voters } from "./voters.ts";
+import { NO_DATA } from "./write-log.ts";
 
 /** A member keeps its identity and its data when a pod of the same name replaces its pod. */
 export interface Member extends Replica {

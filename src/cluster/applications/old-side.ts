@@ -3,9 +3,9 @@
  * while its kubelet is cut off. A site that has kept its own etcd quorum restarts the pods that it knew, although its
  * control plane is not simulated.
  */
-import type { ClusterCore } from "../core.js";
-import type { PodRecord } from "../store/records.js";
-import type { Member, Members } from "./members.js";
+import type { ClusterCore } from "../core.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { Member, Members } from "./members.ts";
 
 export class OldSide {
   /** A fence also stops the processes in these centres whose members have moved on. */

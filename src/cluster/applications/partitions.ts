@@ -1,15 +1,15 @@
 /** Follows the brokers to which Kafka's partitions are assigned. Kafka moves no replica when brokers come, move or go. */
 import { sum } from "d3-array";
-import { everyPair } from "../../base/units/lists.js";
-import type { Micros } from "../../base/units/time.js";
-import { isZoneLabel } from "../../kube/api/provisioners.js";
-import type { ClusterCore } from "../core.js";
-import type { Member, Members } from "./members.js";
-import type { PartitionedWrites, Replication } from "./replication.js";
-import { type PartitionModel, ROLES, type TopicModel, topicsOf } from "./rules/model.js";
-import { type Broker, hasOfflinePartitions, planPartitions } from "./rules/partition-writes.js";
-import type { WritePlan } from "./rules/write-plan.js";
-import { NO_DATA } from "./write-log.js";
+import { everyPair } from "../../base/units/lists.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { isZoneLabel } from "../../kube/api/provisioners.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Member, Members } from "./members.ts";
+import type { PartitionedWrites, Replication } from "./replication.ts";
+import { type PartitionModel, ROLES, type TopicModel, topicsOf } from "./rules/model.ts";
+import { type Broker, hasOfflinePartitions, planPartitions } from "./rules/partition-writes.ts";
+import type { WritePlan } from "./rules/write-plan.ts";
+import { NO_DATA } from "./write-log.ts";
 
 /** A leader looks for lagging followers twice per replica.lag.time.max.ms (ReplicaManager), so this is the mean. */
 const LAG_TIMES_TO_SHRINK = 1.25;

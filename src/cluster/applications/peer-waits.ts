@@ -6,17 +6,17 @@
  * The rule `peer` is that of RabbitMQ with Mnesia: only the last node to stop boots on its own
  * (https://www.rabbitmq.com/docs/clustering#restarting-schema-sync). Of nodes that stop together, none is sure to be that one.
  */
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { ClusterCore } from "../core.js";
-import type { ProbingKubelets } from "../discovery/call-probes.js";
-import type { PodRecord } from "../store/records.js";
-import type { ServingPods } from "../traffic/endpoints.js";
-import type { Traffic } from "../traffic/traffic.js";
-import type { Application } from "./application.js";
-import type { Applications } from "./applications.js";
-import type { Member, Members } from "./members.js";
-import { NO_DATA } from "./write-log.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { ClusterCore } from "../core.ts";
+import type { ProbingKubelets } from "../discovery/call-probes.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ServingPods } from "../traffic/endpoints.ts";
+import type { Traffic } from "../traffic/traffic.ts";
+import type { Application } from "./application.ts";
+import type { Applications } from "./applications.ts";
+import type { Member, Members } from "./members.ts";
+import { NO_DATA } from "./write-log.ts";
 
 type Kubelets = ProbingKubelets & Pick<ServingPods, "onServing">;
 

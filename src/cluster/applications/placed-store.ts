@@ -2,15 +2,15 @@
  * A store outside the cluster. It replicates, fails over and obeys runbooks as an application does. Each member is a
  * process that has the form of a bare pod, with its centre in the place of a node (hosts.ts). No API knows these records.
  */
-import { shortLived } from "../../base/units/short-lived.js";
-import { emptyPodSpec } from "../../kube/api/pods.js";
-import type { ClusterCore } from "../core.js";
-import type { PodRecord } from "../store/records.js";
-import { Application, type Outage } from "./application.js";
-import type { LinkShares } from "./link-shares.js";
-import type { Role } from "./rules/model.js";
-import { type PlacedStoreModel, ruleOf, storageWorkersIn } from "./rules/places.js";
-import type { WritePlan } from "./rules/write-plan.js";
+import { shortLived } from "../../base/units/short-lived.ts";
+import { emptyPodSpec } from "../../kube/api/pods.ts";
+import type { ClusterCore } from "../core.ts";
+import type { PodRecord } from "../store/records.ts";
+import { Application, type Outage } from "./application.ts";
+import type { LinkShares } from "./link-shares.ts";
+import type { Role } from "./rules/model.ts";
+import { type PlacedStoreModel, ruleOf, storageWorkersIn } from "./rules/places.ts";
+import type { WritePlan } from "./rules/write-plan.ts";
 
 export interface PlacedState {
   /** The centre of the primary in office, or -1. A client must reach it. */

@@ -2,15 +2,15 @@
  * Keeps the stores outside the cluster up to date, and notifies those that depend on them. Several can have one name, as
  * the volumes of a StorageClass do whose replicas are in different centres. Failures and steps act on all of these.
  */
-import { present } from "../../base/assert.js";
-import { everyPair } from "../../base/units/lists.js";
-import type { Micros } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import { onAll, type StepDone } from "../manual-actions/step-outcomes.js";
-import type { LinkShares } from "./link-shares.js";
-import { type Machines, type PlacedState, PlacedStore } from "./placed-store.js";
-import type { DataStep } from "./rules/model.js";
-import type { PlacedStoreModel } from "./rules/places.js";
+import { present } from "../../base/assert.ts";
+import { everyPair } from "../../base/units/lists.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import { onAll, type StepDone } from "../manual-actions/step-outcomes.ts";
+import type { LinkShares } from "./link-shares.ts";
+import { type Machines, type PlacedState, PlacedStore } from "./placed-store.ts";
+import type { DataStep } from "./rules/model.ts";
+import type { PlacedStoreModel } from "./rules/places.ts";
 
 interface Entry {
   readonly store: PlacedStore;

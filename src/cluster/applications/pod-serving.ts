@@ -1,14 +1,14 @@
 /** Decides whether a running pod answers a request, and what its write waits for: its application, its copies and its volumes. */
-import type { ClusterCore } from "../core.js";
-import { lacksCopy } from "../model/data.js";
-import type { PodRecord } from "../store/records.js";
-import type { ServingPods } from "../traffic/endpoints.js";
-import type { ReplicatedVolumes } from "../volumes/replicated-volumes.js";
-import type { Entry } from "./announcements.js";
-import type { NamedOutage, Outage } from "./application.js";
-import type { CentreStores } from "./centre-stores.js";
-import type { Commit, Commits } from "./commit.js";
-import { alongside, inSequence, type WritePlan } from "./rules/write-plan.js";
+import type { ClusterCore } from "../core.ts";
+import { lacksCopy } from "../model/data.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ServingPods } from "../traffic/endpoints.ts";
+import type { ReplicatedVolumes } from "../volumes/replicated-volumes.ts";
+import type { Entry } from "./announcements.ts";
+import type { NamedOutage, Outage } from "./application.ts";
+import type { CentreStores } from "./centre-stores.ts";
+import type { Commit, Commits } from "./commit.ts";
+import { alongside, inSequence, type WritePlan } from "./rules/write-plan.ts";
 
 interface Parts {
   readonly kubelets: ServingPods;

@@ -2,11 +2,11 @@
  * In some applications a write waits for every member that holds data, so the loss of any of them stops all writes
  * until the others have removed it. This file follows those removals.
  */
-import type { Micros } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import type { PodRecord } from "../store/records.js";
-import type { Member, Members } from "./members.js";
-import type { ApplicationModel } from "./rules/model.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { Member, Members } from "./members.ts";
+import type { ApplicationModel } from "./rules/model.ts";
 
 export class Removals {
   readonly #core: ClusterCore;

@@ -1,7 +1,7 @@
 /** What replication needs to know of the members of a store. They are pods (members.ts) or centres (centre-members.ts). */
-import type { Micros } from "../../base/units/time.js";
-import type { Heartbeats } from "./heartbeats.js";
-import type { Copy } from "./write-log.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { Heartbeats } from "./heartbeats.ts";
+import type { Copy } from "./write-log.ts";
 
 export interface Replica extends Copy {
   readonly cluster: number;

@@ -1,22 +1,22 @@
 /** Decides which replicas receive the leader's writes, and records what each promotion loses. */
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import type { CopySource } from "../../base/metrics/damage-facts.js";
-import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import { everyPair } from "../../base/units/lists.js";
-import { MILLISECOND, type Micros } from "../../base/units/time.js";
-import { meanDelayUs } from "../../topology/routing.js";
-import type { ClusterCore } from "../core.js";
-import { type DataLoss, dataLossMetrics, dataLossRows, withoutWrites } from "../results/data-loss.js";
-import { Backups, type Reach } from "./backups.js";
-import { Commit } from "./commit.js";
-import { Confirmations } from "./confirmations.js";
-import type { LinkShares } from "./link-shares.js";
-import type { Member } from "./members.js";
-import type { Replica, Replicas } from "./replicas.js";
-import type { StoreModel } from "./rules/model.js";
-import { allOf, confirmedAfter, type Wait } from "./rules/write-plan.js";
-import { Transfers } from "./transfers.js";
-import { NO_DATA, WriteLog } from "./write-log.js";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import type { CopySource } from "../../base/metrics/damage-facts.ts";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.ts";
+import { everyPair } from "../../base/units/lists.ts";
+import { MILLISECOND, type Micros } from "../../base/units/time.ts";
+import { meanDelayUs } from "../../topology/routing.ts";
+import type { ClusterCore } from "../core.ts";
+import { type DataLoss, dataLossMetrics, dataLossRows, withoutWrites } from "../results/data-loss.ts";
+import { Backups, type Reach } from "./backups.ts";
+import { Commit } from "./commit.ts";
+import { Confirmations } from "./confirmations.ts";
+import type { LinkShares } from "./link-shares.ts";
+import type { Member } from "./members.ts";
+import type { Replica, Replicas } from "./replicas.ts";
+import type { StoreModel } from "./rules/model.ts";
+import { allOf, confirmedAfter, type Wait } from "./rules/write-plan.ts";
+import { Transfers } from "./transfers.ts";
+import { NO_DATA, WriteLog } from "./write-log.ts";
 
 /** Fewer unconfirmed writes than this are failed requests, but do not count as a stop of the store. */
 const STOPPED_FRACTION_MIN = 0.01;

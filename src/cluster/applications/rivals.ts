@@ -5,14 +5,14 @@
  * such a rival accepts are stranded: they never reach the new primary. The model does not know how many clients still
  * reach the rival, and counts the full rate of writes.
  */
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import type { Member, Members } from "./members.js";
-import type { Replication } from "./replication.js";
-import { type ApplicationModel, neverStepsDown } from "./rules/model.js";
-import { SmartShutdowns } from "./smart-shutdowns.js";
-import { NO_DATA } from "./write-log.js";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Member, Members } from "./members.ts";
+import type { Replication } from "./replication.ts";
+import { type ApplicationModel, neverStepsDown } from "./rules/model.ts";
+import { SmartShutdowns } from "./smart-shutdowns.ts";
+import { NO_DATA } from "./write-log.ts";
 
 /** A cluster that was the primary one until a standby was promoted without its consent. */
 interface FormerCluster {

@@ -3,20 +3,20 @@
  * asynchronous replicas, and fails over by itself. Only the masters vote: a master stays in office, and a replica is
  * promoted, only while it reaches a majority of them.
  */
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import { everyPair } from "../../base/units/lists.js";
-import type { Micros } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import { dataLossMetrics, dataLossRows, withoutWrites } from "../results/data-loss.js";
-import type { PodRecord } from "../store/records.js";
-import type { Election } from "./elections.js";
-import { Leadership } from "./leadership.js";
-import type { LinkShares } from "./link-shares.js";
-import { type Member, Members } from "./members.js";
-import { Replication } from "./replication.js";
-import type { ApplicationModel, Role, ShardLayout } from "./rules/model.js";
-import { majorityOf } from "./rules/quorum.js";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.ts";
+import { everyPair } from "../../base/units/lists.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import { dataLossMetrics, dataLossRows, withoutWrites } from "../results/data-loss.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { Election } from "./elections.ts";
+import { Leadership } from "./leadership.ts";
+import type { LinkShares } from "./link-shares.ts";
+import { type Member, Members } from "./members.ts";
+import { Replication } from "./replication.ts";
+import type { ApplicationModel, Role, ShardLayout } from "./rules/model.ts";
+import { majorityOf } from "./rules/quorum.ts";
 
 interface Shard {
   readonly pods: readonly string[];

@@ -5,14 +5,14 @@
  * so is the end, from the probability that the two sides cannot resume. A round trip that is longer than the timeout
  * is silent from the start until the repair, and a path approaches that as its loss approaches 100 %.
  */
-import { instantOrNever, type Micros } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import type { Hops } from "../network/hops.js";
-import { failureProbability } from "../network/rules/outcome.js";
-import type { Transport } from "../network/rules/transport.js";
-import { outcomeOf } from "./commit.js";
-import type { HeartbeatModel } from "./rules/model.js";
-import type { Stages } from "./rules/write-plan.js";
+import { instantOrNever, type Micros } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Hops } from "../network/hops.ts";
+import { failureProbability } from "../network/rules/outcome.ts";
+import type { Transport } from "../network/rules/transport.ts";
+import { outcomeOf } from "./commit.ts";
+import type { HeartbeatModel } from "./rules/model.ts";
+import type { Stages } from "./rules/write-plan.ts";
 
 /** A probability this close to 0 or 1 counts as exact, so that a nearly healthy path needs no random numbers. */
 const NEGLIGIBLE = 1e-9;

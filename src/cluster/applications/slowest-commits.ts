@@ -1,10 +1,10 @@
 /** Measures `writeLatencyMax`, which unlike `writeLatency` covers the time after a failure too. */
-import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import { MILLISECOND, type Micros } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import { meanDurationUs } from "../network/rules/outcome.js";
-import type { Applications } from "./applications.js";
-import { type Commit, Commits } from "./commit.js";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.ts";
+import { MILLISECOND, type Micros } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import { meanDurationUs } from "../network/rules/outcome.ts";
+import type { Applications } from "./applications.ts";
+import { type Commit, Commits } from "./commit.ts";
 
 export class SlowestCommits {
   readonly #core: ClusterCore;

@@ -3,9 +3,9 @@
  * those of its replicas, so it is out of office. Its open sessions still write, and the end of the partition does not
  * call the shutdown off. These writes are stranded if another member takes over before it is back in office.
  */
-import type { Micros } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import type { Member, Members } from "./members.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Member, Members } from "./members.ts";
 
 interface Shutdown {
   primary: Member;

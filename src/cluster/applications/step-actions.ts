@@ -3,25 +3,25 @@
  * and waits for it. The product's procedure says what it requires, and what becomes of the other members. Only `fence`
  * acts on a member that it does not reach.
  */
-import { present, unreachable } from "../../base/assert.js";
-import type { CauseName, ConditionRow } from "../../base/metrics/conditions.js";
-import type { CopyChoice } from "../../base/metrics/damage-facts.js";
-import { MINUTE, type Micros } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import type { Damage, Restore } from "./damage.js";
-import type { Election } from "./elections.js";
-import type { Leadership } from "./leadership.js";
-import type { Member, Members } from "./members.js";
-import type { Replication } from "./replication.js";
-import { type ApplicationModel, type DataStep, ROLES } from "./rules/model.js";
+import { present, unreachable } from "../../base/assert.ts";
+import type { CauseName, ConditionRow } from "../../base/metrics/conditions.ts";
+import type { CopyChoice } from "../../base/metrics/damage-facts.ts";
+import { MINUTE, type Micros } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Damage, Restore } from "./damage.ts";
+import type { Election } from "./elections.ts";
+import type { Leadership } from "./leadership.ts";
+import type { Member, Members } from "./members.ts";
+import type { Replication } from "./replication.ts";
+import { type ApplicationModel, type DataStep, ROLES } from "./rules/model.ts";
 import {
   type Procedure,
   type ProcedureName,
   procedureOf,
   restoreNeedsQuorum,
   restoresAllMembers,
-} from "./rules/procedures.js";
-import { NO_DATA } from "./write-log.js";
+} from "./rules/procedures.ts";
+import { NO_DATA } from "./write-log.ts";
 
 /** For how long a primary is sure to keep its log for an absent member: Patroni's default for member_slots_ttl. */
 const KEPT_LOG_US = 30 * MINUTE;

@@ -6,14 +6,14 @@
  * Only one member of a standby cluster fetches from the primary. The others fetch from it once it has caught up (the
  * standby leader and the cascade replicas of Patroni's docs/standby_cluster.rst).
  */
-import { instantOrNever, type Micros, SECOND } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import type { Flow, LinkShares } from "./link-shares.js";
-import type { Member } from "./members.js";
-import type { Replica, Replicas } from "./replicas.js";
-import type { RecoveryModel, StoreModel } from "./rules/model.js";
-import { assumedCopyUs } from "./rules/step-times.js";
-import { NO_DATA, type WriteLog } from "./write-log.js";
+import { instantOrNever, type Micros, SECOND } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Flow, LinkShares } from "./link-shares.ts";
+import type { Member } from "./members.ts";
+import type { Replica, Replicas } from "./replicas.ts";
+import type { RecoveryModel, StoreModel } from "./rules/model.ts";
+import { assumedCopyUs } from "./rules/step-times.ts";
+import { NO_DATA, type WriteLog } from "./write-log.ts";
 
 interface Transfer {
   /** The position that the replica will have once `baseBytes` have arrived. */

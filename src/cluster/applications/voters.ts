@@ -1,8 +1,8 @@
 /** Counts the voting members that an application has in one cluster. */
-import type { ClusterStore } from "../store/store.js";
-import type { Member } from "./members.js";
-import { type Instance, ROLES } from "./rules/model.js";
-import { majorityOf } from "./rules/quorum.js";
+import type { ClusterStore } from "../store/store.ts";
+import type { Member } from "./members.ts";
+import { type Instance, ROLES } from "./rules/model.ts";
+import { majorityOf } from "./rules/quorum.ts";
 
 interface VotingWorkload {
   readonly workload: string;

@@ -2,8 +2,8 @@
  * Tracks how many of a store's acknowledged writes each copy has. Writes arrive at a constant rate, so a position in
  * the log is a time: for how long the store had accepted writes by then.
  */
-import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
 
 export interface Copy {
   /** How much of the log the copy has, or {@link NO_DATA}. */

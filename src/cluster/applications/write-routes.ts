@@ -1,8 +1,8 @@
 /** Decides the path of a write through an application, from the member that has received it. */
-import type { Member, Members } from "./members.js";
-import type { Replication } from "./replication.js";
-import type { ApplicationModel } from "./rules/model.js";
-import { allOf, confirmedAfter, toPrimary, type Wait, type WritePlan } from "./rules/write-plan.js";
+import type { Member, Members } from "./members.ts";
+import type { Replication } from "./replication.ts";
+import type { ApplicationModel } from "./rules/model.ts";
+import { allOf, confirmedAfter, toPrimary, type Wait, type WritePlan } from "./rules/write-plan.ts";
 
 /** `leader` is the leader in office. Returns undefined if the write waits for no other member. */
 export function planWrite(

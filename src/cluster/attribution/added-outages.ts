@@ -6,12 +6,12 @@
  * which the run is worse therefore counts only if neither chance nor a shift explains it. Its end is read from the run's
  * own success rate.
  */
-import { present } from "../../base/assert.js";
-import { type Cause, failedIn } from "../../base/metrics/causes.js";
-import { isDown } from "../../base/metrics/down.js";
-import type { InjectedFailure } from "../../base/metrics/replication.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { type Interval, intervalsOf } from "../requests/success-history.js";
+import { present } from "../../base/assert.ts";
+import { type Cause, failedIn } from "../../base/metrics/causes.ts";
+import { isDown } from "../../base/metrics/down.ts";
+import type { InjectedFailure } from "../../base/metrics/replication.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { type Interval, intervalsOf } from "../requests/success-history.ts";
 import {
   causesIn,
   dropsAt,
@@ -24,7 +24,7 @@ import {
   type Stretch,
   stretchesOf,
   type UserView,
-} from "./outage-periods.js";
+} from "./outage-periods.ts";
 
 /** By how much the same outage varies between seeds: the default period of a probe (10s), and a pod's start. */
 export const CHANCE_US = 15 * SECOND;

@@ -1,10 +1,10 @@
 /** Compares what the users of one Service saw in a run with its paired runs, which are simulated as they are needed. */
 
-import { present } from "../../base/assert.js";
-import { type CauseRow, failedIn, rowsWithin } from "../../base/metrics/causes.js";
-import { shortLived } from "../../base/units/short-lived.js";
-import type { Micros } from "../../base/units/time.js";
-import type { UserRecord } from "../paired-runs.js";
+import { present } from "../../base/assert.ts";
+import { type CauseRow, failedIn, rowsWithin } from "../../base/metrics/causes.ts";
+import { shortLived } from "../../base/units/short-lived.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { UserRecord } from "../paired-runs.ts";
 import {
   type AddedOutage,
   addedOutages,
@@ -13,8 +13,8 @@ import {
   CHANCE_US,
   LOOKAHEAD_US,
   mechanismOf,
-} from "./added-outages.js";
-import type { Counterfactuals, Suspect } from "./counterfactuals.js";
+} from "./added-outages.ts";
+import type { Counterfactuals, Suspect } from "./counterfactuals.ts";
 import {
   causesIn,
   levelBefore,
@@ -23,7 +23,7 @@ import {
   overlap,
   type Stretch,
   type UserView,
-} from "./outage-periods.js";
+} from "./outage-periods.ts";
 
 /** Blame without a link must hold on these further seeds. */
 const CONFIRMING_SEEDS = [1, 2];

@@ -1,15 +1,15 @@
 /** Simulates a run without some of its failures. Each such run is made when first needed, and serves all Services. */
-import { present } from "../../base/assert.js";
-import type { InjectedFailure } from "../../base/metrics/replication.js";
-import { isStep } from "../../base/step-kinds.js";
-import type { Micros } from "../../base/units/time.js";
-import { NEVER_US } from "../failures/failure-times.js";
-import type { FailureModel } from "../model/failures.js";
-import type { ActorModel } from "../model/manual-actions.js";
-import type { Model } from "../model/model.js";
-import type { PairedRuns, RunChange, UserRecord } from "../paired-runs.js";
-import { mergeHistories } from "../requests/success-history.js";
-import { levelBefore } from "./outage-periods.js";
+import { present } from "../../base/assert.ts";
+import type { InjectedFailure } from "../../base/metrics/replication.ts";
+import { isStep } from "../../base/step-kinds.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { NEVER_US } from "../failures/failure-times.ts";
+import type { FailureModel } from "../model/failures.ts";
+import type { ActorModel } from "../model/manual-actions.ts";
+import type { Model } from "../model/model.ts";
+import type { PairedRuns, RunChange, UserRecord } from "../paired-runs.ts";
+import { mergeHistories } from "../requests/success-history.ts";
+import { levelBefore } from "./outage-periods.ts";
 
 /** One occurrence of a failure, or a step of a runbook. */
 export interface Suspect extends Pick<InjectedFailure, "failure" | "atUs"> {

@@ -1,10 +1,10 @@
 /** Cuts a Service's success rate into outages. Nothing here knows of failures. */
-import { type CauseRow, rowsWithin } from "../../base/metrics/causes.js";
-import { isDown } from "../../base/metrics/down.js";
-import { countBelow } from "../../base/units/lists.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { MetricsModel } from "../model/model.js";
-import { type Interval, intervalsOf, type SuccessHistory } from "../requests/success-history.js";
+import { type CauseRow, rowsWithin } from "../../base/metrics/causes.ts";
+import { isDown } from "../../base/metrics/down.ts";
+import { countBelow } from "../../base/units/lists.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { MetricsModel } from "../model/model.ts";
+import { type Interval, intervalsOf, type SuccessHistory } from "../requests/success-history.ts";
 
 /** The level to which a success rate must return is its mean over this time. */
 const LEVEL_US = 30 * SECOND;

@@ -1,9 +1,9 @@
 /** Takes the run without failures from the beginning of the run itself, if its cluster was at rest until then (../rest.ts). */
 
-import type { Micros } from "../../base/units/time.js";
-import type { PairedRuns, UserRecord } from "../paired-runs.js";
-import type { SuccessHistory } from "../requests/success-history.js";
-import { isBelow, type OutageRules } from "./outage-periods.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { PairedRuns, UserRecord } from "../paired-runs.ts";
+import type { SuccessHistory } from "../requests/success-history.ts";
+import { isBelow, type OutageRules } from "./outage-periods.ts";
 
 export function withOwnControl(paired: PairedRuns, record: UserRecord, rules: OutageRules): PairedRuns {
   if (paired.atRestUntilUs === undefined) return paired;

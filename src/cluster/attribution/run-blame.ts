@@ -1,19 +1,19 @@
 /** Assigns the outages of all Services of a run to its failures and to the steps of its runbooks, and returns the answers as rows. */
-import { present } from "../../base/assert.js";
-import type { CauseRow } from "../../base/metrics/causes.js";
-import type { OutageRow } from "../../base/metrics/outages.js";
-import type { RunbookRun } from "../../base/metrics/runbooks.js";
-import type { Micros } from "../../base/units/time.js";
-import type { Model } from "../model/model.js";
-import type { PairedRuns, UserRecord } from "../paired-runs.js";
-import { mergeHistories } from "../requests/success-history.js";
-import { comparedUntilUs } from "./comparisons.js";
-import { counterfactualsOf, type Suspect } from "./counterfactuals.js";
-import { isOngoing, lowestRate, type OutageRules, outagesIn, type UserView } from "./outage-periods.js";
-import { withOwnControl } from "./own-control.js";
-import { type BlameContext, ServiceBlame } from "./service-blame.js";
-import { type SuspectedStep, stepTrialsOf } from "./step-trials.js";
-import { triedAmong, triedOutages } from "./tried-failures.js";
+import { present } from "../../base/assert.ts";
+import type { CauseRow } from "../../base/metrics/causes.ts";
+import type { OutageRow } from "../../base/metrics/outages.ts";
+import type { RunbookRun } from "../../base/metrics/runbooks.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { Model } from "../model/model.ts";
+import type { PairedRuns, UserRecord } from "../paired-runs.ts";
+import { mergeHistories } from "../requests/success-history.ts";
+import { comparedUntilUs } from "./comparisons.ts";
+import { counterfactualsOf, type Suspect } from "./counterfactuals.ts";
+import { isOngoing, lowestRate, type OutageRules, outagesIn, type UserView } from "./outage-periods.ts";
+import { withOwnControl } from "./own-control.ts";
+import { type BlameContext, ServiceBlame } from "./service-blame.ts";
+import { type SuspectedStep, stepTrialsOf } from "./step-trials.ts";
+import { triedAmong, triedOutages } from "./tried-failures.ts";
 
 export class RunBlame {
   readonly context: BlameContext;

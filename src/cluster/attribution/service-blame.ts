@@ -6,16 +6,16 @@
  * a drop at its very instant is its own. What the failures leave unexplained is then tried on the steps of runbooks.
  */
 
-import { present } from "../../base/assert.js";
-import type { CauseRow } from "../../base/metrics/causes.js";
-import { isDown } from "../../base/metrics/down.js";
-import type { Attribution, OutageRow } from "../../base/metrics/outages.js";
-import { shortLived } from "../../base/units/short-lived.js";
-import type { Micros } from "../../base/units/time.js";
-import type { UserRecord } from "../paired-runs.js";
-import { type AddedOutage, CHANCE_US } from "./added-outages.js";
-import { Comparisons } from "./comparisons.js";
-import type { Counterfactuals, Suspect } from "./counterfactuals.js";
+import { present } from "../../base/assert.ts";
+import type { CauseRow } from "../../base/metrics/causes.ts";
+import { isDown } from "../../base/metrics/down.ts";
+import type { Attribution, OutageRow } from "../../base/metrics/outages.ts";
+import { shortLived } from "../../base/units/short-lived.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { UserRecord } from "../paired-runs.ts";
+import { type AddedOutage, CHANCE_US } from "./added-outages.ts";
+import { Comparisons } from "./comparisons.ts";
+import type { Counterfactuals, Suspect } from "./counterfactuals.ts";
 import {
   causesIn,
   dropsAt,
@@ -27,9 +27,9 @@ import {
   overlap,
   type Stretch,
   type UserView,
-} from "./outage-periods.js";
-import type { StepTrial } from "./step-trials.js";
-import type { TriedFailures } from "./tried-failures.js";
+} from "./outage-periods.ts";
+import type { StepTrial } from "./step-trials.ts";
+import type { TriedFailures } from "./tried-failures.ts";
 
 export interface BlameContext {
   /** In order of time. */

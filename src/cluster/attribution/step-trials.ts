@@ -4,15 +4,15 @@
  * A step is dropped together with all later ones, which may depend on it. The paired run is then identical until that
  * step, so the step to blame is the last one without which the harm is absent.
  */
-import { present } from "../../base/assert.js";
-import { occurrenceName } from "../../base/failures/occurrence-names.js";
-import type { RunbookRun, RunbookStep } from "../../base/metrics/runbooks.js";
-import { isStep } from "../../base/step-kinds.js";
-import type { Micros } from "../../base/units/time.js";
-import type { Model } from "../model/model.js";
-import type { PairedRuns, UserRecord } from "../paired-runs.js";
-import type { Counterfactuals, Suspect } from "./counterfactuals.js";
-import { TRIED_MAX } from "./tried-failures.js";
+import { present } from "../../base/assert.ts";
+import { occurrenceName } from "../../base/failures/occurrence-names.ts";
+import type { RunbookRun, RunbookStep } from "../../base/metrics/runbooks.ts";
+import { isStep } from "../../base/step-kinds.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { Model } from "../model/model.ts";
+import type { PairedRuns, UserRecord } from "../paired-runs.ts";
+import type { Counterfactuals, Suspect } from "./counterfactuals.ts";
+import { TRIED_MAX } from "./tried-failures.ts";
 
 /** A step that has acted. Its `failure` is `ACTOR/KIND`, numbered like the occurrences of a failure. */
 export interface SuspectedStep extends Suspect {

@@ -4,9 +4,9 @@
  * The two methods can disagree, so the choice for one failure must not depend on an unrelated one. It therefore ignores
  * what begins later, and failures that take nothing have a separate allowance.
  */
-import type { Micros } from "../../base/units/time.js";
-import type { Suspect } from "./counterfactuals.js";
-import type { OutageRules, Stretch } from "./outage-periods.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { Suspect } from "./counterfactuals.ts";
+import type { OutageRules, Stretch } from "./outage-periods.ts";
 
 export const TRIED_MAX = 8;
 

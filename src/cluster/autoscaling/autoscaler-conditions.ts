@@ -1,10 +1,10 @@
 /** Records what a node autoscaler did during a run, and turns its reasons at the end into rows of conditions.csv. */
-import type { ConditionRow, LaunchCount } from "../../base/metrics/conditions.js";
-import type { Micros } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import type { Launch, NodeGroups } from "./node-groups.js";
-import type { NodeRemovals } from "./node-removals.js";
-import type { NodeVerdict, PodVerdict } from "./rules/verdicts.js";
+import type { ConditionRow, LaunchCount } from "../../base/metrics/conditions.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Launch, NodeGroups } from "./node-groups.ts";
+import type { NodeRemovals } from "./node-removals.ts";
+import type { NodeVerdict, PodVerdict } from "./rules/verdicts.ts";
 
 interface Change {
   readonly group: string;

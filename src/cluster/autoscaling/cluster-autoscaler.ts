@@ -4,20 +4,20 @@
  * some centre, and decides from the objects in the API.
  */
 
-import { present } from "../../base/assert.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { VolumeTable } from "../../policies/framework/volumes.js";
-import { centreWithApi } from "../api-servers/api-access.js";
-import { disruptionBudgets } from "../controllers/pod-disruption-budget.js";
-import type { ClusterCore } from "../core.js";
-import type { NodeRecord, PodRecord } from "../store/records.js";
-import { type MultiZoneGroup, multiZoneGroups } from "./multi-zone-group.js";
-import type { Group, NodeGroups } from "./node-groups.js";
-import type { NodeRemovals } from "./node-removals.js";
-import { NodeSimulations, withWorkloads } from "./node-simulation.js";
-import { inputsOf, PassCache, type PassResult } from "./pass-cache.js";
-import { eventualScaleDown, podVerdicts } from "./rules/cluster-autoscaler/explain.js";
-import { repeatsUntilUs } from "./rules/cluster-autoscaler/repetition.js";
+import { present } from "../../base/assert.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { VolumeTable } from "../../policies/framework/volumes.ts";
+import { centreWithApi } from "../api-servers/api-access.ts";
+import { disruptionBudgets } from "../controllers/pod-disruption-budget.ts";
+import type { ClusterCore } from "../core.ts";
+import type { NodeRecord, PodRecord } from "../store/records.ts";
+import { type MultiZoneGroup, multiZoneGroups } from "./multi-zone-group.ts";
+import type { Group, NodeGroups } from "./node-groups.ts";
+import type { NodeRemovals } from "./node-removals.ts";
+import { NodeSimulations, withWorkloads } from "./node-simulation.ts";
+import { inputsOf, PassCache, type PassResult } from "./pass-cache.ts";
+import { eventualScaleDown, podVerdicts } from "./rules/cluster-autoscaler/explain.ts";
+import { repeatsUntilUs } from "./rules/cluster-autoscaler/repetition.ts";
 import {
   EMPTY_SCALE_DOWN_MEMORY,
   type GroupNode,
@@ -25,13 +25,13 @@ import {
   type ScaleDownFacts,
   type ScaleDownOptions,
   scaleDown,
-} from "./rules/cluster-autoscaler/scale-down.js";
-import { type ScaleUp, scaleUp } from "./rules/cluster-autoscaler/scale-up.js";
-import { missingTagsText } from "./rules/cluster-autoscaler/template-tags.js";
-import type { NodeGroup } from "./rules/cluster-autoscaler/types.js";
-import { withWrongZones } from "./rules/cluster-autoscaler/zones.js";
-import type { NodeAutoscalerModel } from "./rules/model.js";
-import type { NodeVerdict, PodVerdict } from "./rules/verdicts.js";
+} from "./rules/cluster-autoscaler/scale-down.ts";
+import { type ScaleUp, scaleUp } from "./rules/cluster-autoscaler/scale-up.ts";
+import { missingTagsText } from "./rules/cluster-autoscaler/template-tags.ts";
+import type { NodeGroup } from "./rules/cluster-autoscaler/types.ts";
+import { withWrongZones } from "./rules/cluster-autoscaler/zones.ts";
+import type { NodeAutoscalerModel } from "./rules/model.ts";
+import type { NodeVerdict, PodVerdict } from "./rules/verdicts.ts";
 
 /**
  * The autoscaler does nothing while the unready nodes exceed both this count and this fraction of all nodes

@@ -1,12 +1,12 @@
 /** Builds the node autoscaler that the scenario chooses. */
-import type { VolumeTable } from "../../policies/framework/volumes.js";
-import type { ClusterCore } from "../core.js";
-import { AutoscalerConditions } from "./autoscaler-conditions.js";
-import { ClusterAutoscaler } from "./cluster-autoscaler.js";
-import { Karpenter } from "./karpenter.js";
-import type { NodeGroups } from "./node-groups.js";
-import { CLUSTER_AUTOSCALER_REMOVAL, KARPENTER_REMOVAL, NodeRemovals } from "./node-removals.js";
-import { AUTOSCALER_NAMES } from "./rules/verdicts.js";
+import type { VolumeTable } from "../../policies/framework/volumes.ts";
+import type { ClusterCore } from "../core.ts";
+import { AutoscalerConditions } from "./autoscaler-conditions.ts";
+import { ClusterAutoscaler } from "./cluster-autoscaler.ts";
+import { Karpenter } from "./karpenter.ts";
+import type { NodeGroups } from "./node-groups.ts";
+import { CLUSTER_AUTOSCALER_REMOVAL, KARPENTER_REMOVAL, NodeRemovals } from "./node-removals.ts";
+import { AUTOSCALER_NAMES } from "./rules/verdicts.ts";
 
 /**
  * Returns the node autoscaler as a simulation component, or undefined if the scenario has none. `isReference`

@@ -2,13 +2,13 @@
  * Records the replica count of each autoscaled workload over time, and how often scaling reversed direction.
  */
 
-import { Level } from "../../base/metrics/level.js";
-import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import type { SeriesTable } from "../../base/metrics/replication.js";
-import { SeriesRecorder } from "../../base/metrics/series.js";
-import type { Micros } from "../../base/units/time.js";
-import type { Model } from "../model/model.js";
-import type { AutoscalerState, HorizontalController } from "./horizontal.js";
+import { Level } from "../../base/metrics/level.ts";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.ts";
+import type { SeriesTable } from "../../base/metrics/replication.ts";
+import { SeriesRecorder } from "../../base/metrics/series.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { Model } from "../model/model.ts";
+import type { AutoscalerState, HorizontalController } from "./horizontal.ts";
 
 interface ReplicaHistory {
   readonly scaled: AutoscalerState;

@@ -4,16 +4,16 @@
  * previous pass ended.
  */
 
-import type { CauseName } from "../../base/metrics/conditions.js";
-import { milliValue } from "../../base/units/quantity.js";
-import type { HorizontalPodAutoscaler, MetricSpec } from "../../kube/api/autoscaling.js";
-import { type PodSpec, sidecarsOf } from "../../kube/api/pods.js";
-import type { ApiClient, ClusterCore, Controller } from "../core.js";
-import type { LoadUsage } from "../load/load.js";
-import type { PodRecord } from "../store/records.js";
-import { findScaleTarget, type ScaleTarget } from "../store/scale-targets.js";
-import type { MetricsServer } from "./metrics-server.js";
-import { horizontalPass } from "./rules/horizontal/pass.js";
+import type { CauseName } from "../../base/metrics/conditions.ts";
+import { milliValue } from "../../base/units/quantity.ts";
+import type { HorizontalPodAutoscaler, MetricSpec } from "../../kube/api/autoscaling.ts";
+import { type PodSpec, sidecarsOf } from "../../kube/api/pods.ts";
+import type { ApiClient, ClusterCore, Controller } from "../core.ts";
+import type { LoadUsage } from "../load/load.ts";
+import type { PodRecord } from "../store/records.ts";
+import { findScaleTarget, type ScaleTarget } from "../store/scale-targets.ts";
+import type { MetricsServer } from "./metrics-server.ts";
+import { horizontalPass } from "./rules/horizontal/pass.ts";
 import {
   EMPTY_HORIZONTAL_MEMORY,
   type HorizontalMemory,
@@ -24,9 +24,9 @@ import {
   type PodMetric,
   type PodRequests,
   type ScaledPod,
-} from "./rules/horizontal/types.js";
-import type { HorizontalModel } from "./rules/model.js";
-import { scalingObstacle } from "./scaling-obstacles.js";
+} from "./rules/horizontal/types.ts";
+import type { HorizontalModel } from "./rules/model.ts";
+import { scalingObstacle } from "./scaling-obstacles.ts";
 
 export interface AutoscalerState {
   readonly autoscaler: HorizontalPodAutoscaler;

@@ -1,21 +1,21 @@
 /** Karpenter's cloud provider in a simulation. Each pool of the scenario is one offering of an instance type. */
-import { present } from "../../base/assert.js";
-import { LABEL_CAPACITY_TYPE, LABEL_NODE_POOL } from "../../kube/api/karpenter.js";
-import { LABEL_HOSTNAME, LABEL_ZONE } from "../../kube/api/well-known.js";
-import { LABEL_INSTANCE_TYPE } from "../../kube/machines/allocatable.js";
-import { machineType } from "../../kube/machines/catalogue.js";
-import type { ClusterCore } from "../core.js";
-import type { Group, NodeGroups } from "./node-groups.js";
-import { amountsOf } from "./rules/karpenter/amounts.js";
-import { launchesOf } from "./rules/karpenter/instance-types.js";
+import { present } from "../../base/assert.ts";
+import { LABEL_CAPACITY_TYPE, LABEL_NODE_POOL } from "../../kube/api/karpenter.ts";
+import { LABEL_HOSTNAME, LABEL_ZONE } from "../../kube/api/well-known.ts";
+import { LABEL_INSTANCE_TYPE } from "../../kube/machines/allocatable.ts";
+import { machineType } from "../../kube/machines/catalogue.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Group, NodeGroups } from "./node-groups.ts";
+import { amountsOf } from "./rules/karpenter/amounts.ts";
+import { launchesOf } from "./rules/karpenter/instance-types.ts";
 import {
   type LabelRequirements,
   labelRequirements,
   oneOf,
   WELL_KNOWN_LABELS,
-} from "./rules/karpenter/requirements.js";
-import type { InstanceType, Offering, PlannedClaim, PoolState } from "./rules/karpenter/types.js";
-import type { KarpenterModel } from "./rules/model.js";
+} from "./rules/karpenter/requirements.ts";
+import type { InstanceType, Offering, PlannedClaim, PoolState } from "./rules/karpenter/types.ts";
+import type { KarpenterModel } from "./rules/model.ts";
 
 /** An instance type whose offerings are available or not depending on the time. */
 interface TypeOfGroups extends Omit<InstanceType, "offerings"> {

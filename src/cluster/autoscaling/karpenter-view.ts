@@ -1,23 +1,23 @@
 /** Builds Karpenter's state from the simulated API objects, and keeps what Karpenter records in its NodeClaims. */
-import { present } from "../../base/assert.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { DO_NOT_DISRUPT } from "../../kube/api/karpenter.js";
-import type { Labels } from "../../kube/api/metadata.js";
-import { isTerminal } from "../../kube/api/pods.js";
-import { firesWithin } from "../../kube/read/cron-times.js";
-import type { VolumesView } from "../../policies/framework/volumes.js";
-import { disruptionBudgets } from "../controllers/pod-disruption-budget.js";
-import type { ClusterCore } from "../core.js";
-import { ClusterDevices } from "../scheduler/cluster-devices.js";
-import type { PodRecord } from "../store/records.js";
-import type { KarpenterProvider } from "./karpenter-provider.js";
-import type { Group, NodeGroups } from "./node-groups.js";
-import { amountsOf } from "./rules/karpenter/amounts.js";
-import { KarpenterCluster } from "./rules/karpenter/cluster.js";
-import { namespaceLabelsOf } from "./rules/karpenter/from-objects.js";
-import type { InstanceType, NodeState, PodState, PoolState } from "./rules/karpenter/types.js";
-import { volumeLimitsOf, volumesOf } from "./rules/karpenter/volumes.js";
-import type { KarpenterModel } from "./rules/model.js";
+import { present } from "../../base/assert.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { DO_NOT_DISRUPT } from "../../kube/api/karpenter.ts";
+import type { Labels } from "../../kube/api/metadata.ts";
+import { isTerminal } from "../../kube/api/pods.ts";
+import { firesWithin } from "../../kube/read/cron-times.ts";
+import type { VolumesView } from "../../policies/framework/volumes.ts";
+import { disruptionBudgets } from "../controllers/pod-disruption-budget.ts";
+import type { ClusterCore } from "../core.ts";
+import { ClusterDevices } from "../scheduler/cluster-devices.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { KarpenterProvider } from "./karpenter-provider.ts";
+import type { Group, NodeGroups } from "./node-groups.ts";
+import { amountsOf } from "./rules/karpenter/amounts.ts";
+import { KarpenterCluster } from "./rules/karpenter/cluster.ts";
+import { namespaceLabelsOf } from "./rules/karpenter/from-objects.ts";
+import type { InstanceType, NodeState, PodState, PoolState } from "./rules/karpenter/types.ts";
+import { volumeLimitsOf, volumesOf } from "./rules/karpenter/volumes.ts";
+import type { KarpenterModel } from "./rules/model.ts";
 
 /** A node that was chosen for a pod is not disrupted for this long (nominationWindow). */
 const NOMINATION_US: Micros = 20 * SECOND;

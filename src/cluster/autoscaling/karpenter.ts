@@ -6,29 +6,29 @@
  * A run does not read NodeClaims, so nodes drift only when the scenario says so.
  */
 
-import { present } from "../../base/assert.js";
-import type { NodeReplacement } from "../../base/metrics/cause-facts.js";
-import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
-import type { NodePool } from "../../kube/api/karpenter.js";
-import type { VolumesView } from "../../policies/framework/volumes.js";
-import { centreWithApi } from "../api-servers/api-access.js";
-import type { ClusterCore } from "../core.js";
-import type { PodRecord } from "../store/records.js";
-import { KarpenterProvider } from "./karpenter-provider.js";
-import { KarpenterView } from "./karpenter-view.js";
-import type { Group, NodeGroups } from "./node-groups.js";
-import type { NodeRemovals } from "./node-removals.js";
-import { NodeSimulations, withWorkloads } from "./node-simulation.js";
-import { inputsOf, PassCache } from "./pass-cache.js";
-import { type Method, nextTimedChangeUs } from "./rules/karpenter/candidates.js";
-import type { KarpenterCluster } from "./rules/karpenter/cluster.js";
-import { type Command, METHODS, runMethod, VALIDATION_US, validate } from "./rules/karpenter/disrupt.js";
-import { type DriftCommand, driftCommand } from "./rules/karpenter/drift.js";
-import { nextDisruption, podVerdicts } from "./rules/karpenter/explain.js";
-import { provision } from "./rules/karpenter/provision.js";
-import type { NodeState, Schedule } from "./rules/karpenter/types.js";
-import type { KarpenterModel } from "./rules/model.js";
-import type { NodeVerdict, PodVerdict } from "./rules/verdicts.js";
+import { present } from "../../base/assert.ts";
+import type { NodeReplacement } from "../../base/metrics/cause-facts.ts";
+import { MINUTE, type Micros, SECOND } from "../../base/units/time.ts";
+import type { NodePool } from "../../kube/api/karpenter.ts";
+import type { VolumesView } from "../../policies/framework/volumes.ts";
+import { centreWithApi } from "../api-servers/api-access.ts";
+import type { ClusterCore } from "../core.ts";
+import type { PodRecord } from "../store/records.ts";
+import { KarpenterProvider } from "./karpenter-provider.ts";
+import { KarpenterView } from "./karpenter-view.ts";
+import type { Group, NodeGroups } from "./node-groups.ts";
+import type { NodeRemovals } from "./node-removals.ts";
+import { NodeSimulations, withWorkloads } from "./node-simulation.ts";
+import { inputsOf, PassCache } from "./pass-cache.ts";
+import { type Method, nextTimedChangeUs } from "./rules/karpenter/candidates.ts";
+import type { KarpenterCluster } from "./rules/karpenter/cluster.ts";
+import { type Command, METHODS, runMethod, VALIDATION_US, validate } from "./rules/karpenter/disrupt.ts";
+import { type DriftCommand, driftCommand } from "./rules/karpenter/drift.ts";
+import { nextDisruption, podVerdicts } from "./rules/karpenter/explain.ts";
+import { provision } from "./rules/karpenter/provision.ts";
+import type { NodeState, Schedule } from "./rules/karpenter/types.ts";
+import type { KarpenterModel } from "./rules/model.ts";
+import type { NodeVerdict, PodVerdict } from "./rules/verdicts.ts";
 
 /**
  * Karpenter's --batch-idle-duration and --batch-max-duration, which limit how long it collects Pending pods

@@ -4,13 +4,13 @@
  * never has any if its workload is not in `workload.load`, and none for CPU if that gives only its memory use.
  */
 
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import type { Kubelets } from "../kubelets/kubelet.js";
-import type { LoadUsage } from "../load/load.js";
-import { memoryUsageOf } from "../model/pod-resources.js";
-import type { PodRecord } from "../store/records.js";
-import type { PodMetric } from "./rules/horizontal/types.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Kubelets } from "../kubelets/kubelet.ts";
+import type { LoadUsage } from "../load/load.ts";
+import { memoryUsageOf } from "../model/pod-resources.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { PodMetric } from "./rules/horizontal/types.ts";
 
 interface Sample {
   readonly atUs: Micros;

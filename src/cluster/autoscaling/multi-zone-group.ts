@@ -1,8 +1,8 @@
 /** A node group whose zones the provider balances. rules/cluster-autoscaler/zones.ts describes the behaviour. */
-import { present } from "../../base/assert.js";
-import type { ClusterCore } from "../core.js";
-import type { Group, NodeGroups } from "./node-groups.js";
-import { emptiestZone } from "./rules/cluster-autoscaler/zones.js";
+import { present } from "../../base/assert.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Group, NodeGroups } from "./node-groups.ts";
+import { emptiestZone } from "./rules/cluster-autoscaler/zones.ts";
 
 export function multiZoneGroups(core: ClusterCore, groups: NodeGroups): MultiZoneGroup[] {
   const parts = groups.groups.filter(({ model }) => model.parent?.describedZones !== undefined);

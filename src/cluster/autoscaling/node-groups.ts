@@ -3,14 +3,14 @@
  * time, and a request is never fulfilled if its centre or the provider is down, or the pool is out of stock.
  */
 
-import { present } from "../../base/assert.js";
-import type { LaunchOutcome } from "../../base/metrics/conditions.js";
-import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import { PROVISION_MAX_US } from "../model/fixed-timers.js";
-import { centreAt } from "../network/rules/locations.js";
-import type { Instances } from "../nodes/instances.js";
-import type { NodeAutoscalingModel, NodeGroupModel, ProvisionLimits } from "./rules/model.js";
+import { present } from "../../base/assert.ts";
+import type { LaunchOutcome } from "../../base/metrics/conditions.ts";
+import { MINUTE, type Micros, SECOND } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import { PROVISION_MAX_US } from "../model/fixed-timers.ts";
+import { centreAt } from "../network/rules/locations.ts";
+import type { Instances } from "../nodes/instances.ts";
+import type { NodeAutoscalingModel, NodeGroupModel, ProvisionLimits } from "./rules/model.ts";
 
 interface ProvisioningRequest {
   readonly sinceUs: Micros;

@@ -3,17 +3,17 @@
  * Eviction API, deleted from the API and finally released to the cloud provider.
  */
 
-import type { NodeReplacement } from "../../base/metrics/cause-facts.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { TAINT_DISRUPTED } from "../../kube/api/karpenter.js";
-import { gracePeriodUs, isTerminal } from "../../kube/api/pods.js";
-import { isTolerated, type Taint } from "../../kube/api/tolerations.js";
-import { TAINT_KEY_TO_BE_DELETED } from "../../kube/api/well-known.js";
-import { centreWithApi } from "../api-servers/api-access.js";
-import type { ApiClient, ClusterCore } from "../core.js";
-import type { PodRecord } from "../store/records.js";
-import type { Group, NodeGroups } from "./node-groups.js";
-import { protectedUntilUs } from "./rules/karpenter/pods.js";
+import type { NodeReplacement } from "../../base/metrics/cause-facts.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { TAINT_DISRUPTED } from "../../kube/api/karpenter.ts";
+import { gracePeriodUs, isTerminal } from "../../kube/api/pods.ts";
+import { isTolerated, type Taint } from "../../kube/api/tolerations.ts";
+import { TAINT_KEY_TO_BE_DELETED } from "../../kube/api/well-known.ts";
+import { centreWithApi } from "../api-servers/api-access.ts";
+import type { ApiClient, ClusterCore } from "../core.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { Group, NodeGroups } from "./node-groups.ts";
+import { protectedUntilUs } from "./rules/karpenter/pods.ts";
 
 const TO_BE_DELETED: Taint = {
   key: TAINT_KEY_TO_BE_DELETED,

@@ -1,13 +1,13 @@
 /** Records the size of each node pool over time, and the resulting node hours and cost. */
 
-import { Level } from "../../base/metrics/level.js";
-import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import type { SeriesTable } from "../../base/metrics/replication.js";
-import { SeriesRecorder } from "../../base/metrics/series.js";
-import { HOUR, type Micros } from "../../base/units/time.js";
-import type { Model } from "../model/model.js";
-import { controlPlanePricePerHour, externalPricePerHour } from "../model/prices.js";
-import type { NodeGroups } from "./node-groups.js";
+import { Level } from "../../base/metrics/level.ts";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.ts";
+import type { SeriesTable } from "../../base/metrics/replication.ts";
+import { SeriesRecorder } from "../../base/metrics/series.ts";
+import { HOUR, type Micros } from "../../base/units/time.ts";
+import type { Model } from "../model/model.ts";
+import { controlPlanePricePerHour, externalPricePerHour } from "../model/prices.ts";
+import type { NodeGroups } from "./node-groups.ts";
 
 export class NodeResults {
   readonly #model: Model;

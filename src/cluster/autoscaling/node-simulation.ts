@@ -2,23 +2,23 @@
  * Builds the cluster snapshot on which a node autoscaler simulates scale-up and scale-down. The snapshot
  * contains the nodes and pods in the API, and optionally the machines that are still being provisioned.
  */
-import { isTerminal } from "../../kube/api/pods.js";
-import { SchedulerCache } from "../../policies/framework/cache.js";
-import { filtersOf } from "../../policies/framework/filters-of.js";
-import { compileNode, type NodeFacts } from "../../policies/framework/node.js";
-import type { PodInfo, PodShape } from "../../policies/framework/pod-info.js";
-import { ResourceTable } from "../../policies/framework/resources.js";
-import { compileShape } from "../../policies/framework/shape.js";
-import { podVolumesOf, type VolumeTable } from "../../policies/framework/volumes.js";
-import { defaultProfile } from "../../policies/profiles.js";
-import { registryWith } from "../../policies/registry.js";
-import type { ClusterCore } from "../core.js";
-import { ClusterDevices } from "../scheduler/cluster-devices.js";
-import type { PodRecord, Writable } from "../store/records.js";
-import { ClusterSimulation } from "./rules/cluster-autoscaler/simulation.js";
-import { taggedOnly } from "./rules/cluster-autoscaler/template-tags.js";
-import type { NodeTemplate, PodFacts } from "./rules/cluster-autoscaler/types.js";
-import type { PodVerdict } from "./rules/verdicts.js";
+import { isTerminal } from "../../kube/api/pods.ts";
+import { SchedulerCache } from "../../policies/framework/cache.ts";
+import { filtersOf } from "../../policies/framework/filters-of.ts";
+import { compileNode, type NodeFacts } from "../../policies/framework/node.ts";
+import type { PodInfo, PodShape } from "../../policies/framework/pod-info.ts";
+import { ResourceTable } from "../../policies/framework/resources.ts";
+import { compileShape } from "../../policies/framework/shape.ts";
+import { podVolumesOf, type VolumeTable } from "../../policies/framework/volumes.ts";
+import { defaultProfile } from "../../policies/profiles.ts";
+import { registryWith } from "../../policies/registry.ts";
+import type { ClusterCore } from "../core.ts";
+import { ClusterDevices } from "../scheduler/cluster-devices.ts";
+import type { PodRecord, Writable } from "../store/records.ts";
+import { ClusterSimulation } from "./rules/cluster-autoscaler/simulation.ts";
+import { taggedOnly } from "./rules/cluster-autoscaler/template-tags.ts";
+import type { NodeTemplate, PodFacts } from "./rules/cluster-autoscaler/types.ts";
+import type { PodVerdict } from "./rules/verdicts.ts";
 
 /** The first id for the DaemonSet pods of node templates, chosen not to collide with real pod ids. */
 const TEMPLATE_PODS = 1e9;

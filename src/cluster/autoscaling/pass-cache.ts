@@ -3,10 +3,10 @@
  * for example planning a scale-up. The cluster rarely changes between two iterations of the autoscaler's
  * loop, so most passes can be skipped.
  */
-import type { Micros } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import type { NodeGroups } from "./node-groups.js";
-import type { NodeRemovals } from "./node-removals.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import type { NodeGroups } from "./node-groups.ts";
+import type { NodeRemovals } from "./node-removals.ts";
 
 /**
  * The result of one step of the autoscaler's loop, such as planning a scale-up. Until `untilUs`, running the

@@ -1,8 +1,8 @@
 /** Says why a HorizontalPodAutoscaler cannot give its workload the replicas that it needs. */
-import type { HorizontalPodAutoscaler } from "../../kube/api/autoscaling.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { ConditionFact } from "../observer.js";
-import type { HorizontalStatus, PodRequests } from "./rules/horizontal/types.js";
+import type { HorizontalPodAutoscaler } from "../../kube/api/autoscaling.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { ConditionFact } from "../observer.ts";
+import type { HorizontalStatus, PodRequests } from "./rules/horizontal/types.ts";
 
 /** Returns undefined if nothing is in the way. Metrics that are only late, as they are for new pods, do not count. */
 export function scalingObstacle(

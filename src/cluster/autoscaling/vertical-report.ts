@@ -3,12 +3,12 @@
  * scenario defines. The recommendations are never applied to the pods.
  */
 
-import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import { MINUTE } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import { cpuRequestOf } from "../model/pod-resources.js";
-import type { MetricsServer } from "./metrics-server.js";
-import { type Recommendation, UsageHistory } from "./rules/vertical/recommendation.js";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.ts";
+import { MINUTE } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import { cpuRequestOf } from "../model/pod-resources.ts";
+import type { MetricsServer } from "./metrics-server.ts";
+import { type Recommendation, UsageHistory } from "./rules/vertical/recommendation.ts";
 
 export class VerticalReport {
   readonly #core: ClusterCore;

@@ -11,41 +11,41 @@
  *
  * All clusters share one event list, so they are always at the same instant, and idle time is skipped for all at once.
  */
-import { assert, present } from "../../base/assert.js";
-import type { Replication } from "../../base/metrics/replication.js";
-import type { Micros } from "../../base/units/time.js";
-import { Applications } from "../applications/applications.js";
-import { PeerWaits } from "../applications/peer-waits.js";
-import { SlowestCommits } from "../applications/slowest-commits.js";
-import type { Cluster } from "../cluster.js";
-import { ClusterBase } from "../cluster-base.js";
-import { CallProbes } from "../discovery/call-probes.js";
-import { EarlyEnd } from "../early-end.js";
-import { withEtcdWriteLatency } from "../etcd/commit-latency.js";
-import type { EventName } from "../events.js";
-import { ProviderApi } from "../failures/provider-api.js";
-import { Load } from "../load/load.js";
-import { LoadProbes } from "../load/load-probes.js";
-import { LoadResults } from "../load/load-results.js";
-import { Actors } from "../manual-actions/actors.js";
-import { Monitoring } from "../manual-actions/monitoring.js";
-import type { Model } from "../model/model.js";
-import { Reroutings } from "../network/reroutings.js";
-import type { PairedRuns } from "../paired-runs.js";
-import { PlaybackRecorder } from "../playback/playback-recorder.js";
-import { followClusterUse } from "../results/cluster-use.js";
-import { createRecorder } from "../results/create-recorder.js";
-import { DataItems } from "../results/data-items.js";
-import { Latency } from "../traffic/latency.js";
-import { NormalLatency } from "../traffic/normal-latency.js";
-import { Traffic } from "../traffic/traffic.js";
-import { GlobalServices } from "./global-services.js";
-import { Members } from "./members.js";
-import { SetFailures } from "./set-failures.js";
-import { SetLosses } from "./set-losses.js";
-import { withClusterResults } from "./set-results.js";
-import { SetStore } from "./set-store.js";
-import { SetApi, SetKubelets, SetNetwork, SetProxies } from "./set-views.js";
+import { assert, present } from "../../base/assert.ts";
+import type { Replication } from "../../base/metrics/replication.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { Applications } from "../applications/applications.ts";
+import { PeerWaits } from "../applications/peer-waits.ts";
+import { SlowestCommits } from "../applications/slowest-commits.ts";
+import type { Cluster } from "../cluster.ts";
+import { ClusterBase } from "../cluster-base.ts";
+import { CallProbes } from "../discovery/call-probes.ts";
+import { EarlyEnd } from "../early-end.ts";
+import { withEtcdWriteLatency } from "../etcd/commit-latency.ts";
+import type { EventName } from "../events.ts";
+import { ProviderApi } from "../failures/provider-api.ts";
+import { Load } from "../load/load.ts";
+import { LoadProbes } from "../load/load-probes.ts";
+import { LoadResults } from "../load/load-results.ts";
+import { Actors } from "../manual-actions/actors.ts";
+import { Monitoring } from "../manual-actions/monitoring.ts";
+import type { Model } from "../model/model.ts";
+import { Reroutings } from "../network/reroutings.ts";
+import type { PairedRuns } from "../paired-runs.ts";
+import { PlaybackRecorder } from "../playback/playback-recorder.ts";
+import { followClusterUse } from "../results/cluster-use.ts";
+import { createRecorder } from "../results/create-recorder.ts";
+import { DataItems } from "../results/data-items.ts";
+import { Latency } from "../traffic/latency.ts";
+import { NormalLatency } from "../traffic/normal-latency.ts";
+import { Traffic } from "../traffic/traffic.ts";
+import { GlobalServices } from "./global-services.ts";
+import { Members } from "./members.ts";
+import { SetFailures } from "./set-failures.ts";
+import { SetLosses } from "./set-losses.ts";
+import { withClusterResults } from "./set-results.ts";
+import { SetStore } from "./set-store.ts";
+import { SetApi, SetKubelets, SetNetwork, SetProxies } from "./set-views.ts";
 
 export class ClusterSet extends ClusterBase<SetStore> {
   readonly members: Members = new Members(this, {

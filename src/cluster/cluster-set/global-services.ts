@@ -6,12 +6,12 @@
  * The callers take over the view of the proxies in one centre of the other cluster. Their requests still start where
  * they are, so partitions, latency and load apply as they do between the centres of one cluster.
  */
-import { meanDelayUs } from "../../topology/routing.js";
-import type { Applications } from "../applications/applications.js";
-import type { ClusterCore } from "../core.js";
-import type { ObservedEndpoints } from "../traffic/endpoints.js";
-import { type EndpointDetails, readyEndpoints } from "../traffic/rules/endpoint-choice.js";
-import type { Members } from "./members.js";
+import { meanDelayUs } from "../../topology/routing.ts";
+import type { Applications } from "../applications/applications.ts";
+import type { ClusterCore } from "../core.ts";
+import type { ObservedEndpoints } from "../traffic/endpoints.ts";
+import { type EndpointDetails, readyEndpoints } from "../traffic/rules/endpoint-choice.ts";
+import type { Members } from "./members.ts";
 
 export class GlobalServices implements ObservedEndpoints {
   /** The workloads whose callers moved from one remote cluster to another. */

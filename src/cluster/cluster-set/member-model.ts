@@ -1,9 +1,9 @@
 /** Derives what one cluster of a set simulates from the set's model, which a command may have changed. */
-import { present, unreachable } from "../../base/assert.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
-import type { Model, PolicyModel } from "../model/model.js";
-import { clusterAt } from "../network/rules/locations.js";
-import { modelForPolicy } from "../under-policy.js";
+import { present, unreachable } from "../../base/assert.ts";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import type { Model, PolicyModel } from "../model/model.ts";
+import { clusterAt } from "../network/rules/locations.ts";
+import { modelForPolicy } from "../under-policy.ts";
 
 /** The set injects the failures and runs the actors. The cluster has them only to know what they may do to it. */
 const NEVER = { kind: "at", timesUs: [] } as const;

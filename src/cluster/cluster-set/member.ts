@@ -2,18 +2,18 @@
  * One cluster of a set. The cluster uses its own ids and records, and the set uses those of its store, so everything that
  * crosses between them is translated here.
  */
-import { present } from "../../base/assert.js";
-import type { PluginFactory } from "../../policies/framework/plugin.js";
-import { Cluster } from "../cluster.js";
-import type { LoadUsage } from "../load/load.js";
-import type { Membership } from "../membership.js";
-import { type ClusterModel, sharedLocation } from "../model/clusters.js";
-import type { PolicyModel, RunOptions } from "../model/model.js";
-import type { SharedObserver } from "../observer.js";
-import type { PodRecord } from "../store/records.js";
-import type { ClusterSet } from "./cluster-set.js";
-import { memberModel } from "./member-model.js";
-import type { ObjectCopies } from "./object-copies.js";
+import { present } from "../../base/assert.ts";
+import type { PluginFactory } from "../../policies/framework/plugin.ts";
+import { Cluster } from "../cluster.ts";
+import type { LoadUsage } from "../load/load.ts";
+import type { Membership } from "../membership.ts";
+import { type ClusterModel, sharedLocation } from "../model/clusters.ts";
+import type { PolicyModel, RunOptions } from "../model/model.ts";
+import type { SharedObserver } from "../observer.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ClusterSet } from "./cluster-set.ts";
+import { memberModel } from "./member-model.ts";
+import type { ObjectCopies } from "./object-copies.ts";
 
 export interface RunSettings {
   readonly policy: PolicyModel;

@@ -1,10 +1,10 @@
 /** The clusters of a set, and which of them a centre, node or pod belongs to. */
-import { present } from "../../base/assert.js";
-import { clusterOfCentre, type Topology } from "../../topology/topology.js";
-import { clustersOf } from "../model/clusters.js";
-import type { PodRecord } from "../store/records.js";
-import type { ClusterSet } from "./cluster-set.js";
-import { Member, type RunSettings } from "./member.js";
+import { present } from "../../base/assert.ts";
+import { clusterOfCentre, type Topology } from "../../topology/topology.ts";
+import { clustersOf } from "../model/clusters.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ClusterSet } from "./cluster-set.ts";
+import { Member, type RunSettings } from "./member.ts";
 
 export class Members {
   readonly all: readonly Member[];

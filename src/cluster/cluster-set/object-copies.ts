@@ -1,11 +1,11 @@
 /** Keeps the copies of one cluster's objects in the set's store up to date, and translates between their ids. */
-import { present, unreachable } from "../../base/assert.js";
-import type { DeploymentRecord, PodOwner, PodRecord, ServiceRecord, Writable } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import { StoredPod } from "../store/stored-pod.js";
-import { recordAt, type StoreTables } from "../store/tables.js";
-import type { ApiChange } from "../store/writes.js";
-import type { EndpointDetails } from "../traffic/rules/endpoint-choice.js";
+import { present, unreachable } from "../../base/assert.ts";
+import type { DeploymentRecord, PodOwner, PodRecord, ServiceRecord, Writable } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import { StoredPod } from "../store/stored-pod.ts";
+import { recordAt, type StoreTables } from "../store/tables.ts";
+import type { ApiChange } from "../store/writes.ts";
+import type { EndpointDetails } from "../traffic/rules/endpoint-choice.ts";
 
 /** The parts of the set's store that all clusters write to. */
 export interface CopyTarget {

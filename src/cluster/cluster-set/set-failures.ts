@@ -3,25 +3,25 @@
  * cluster has a copy of the links and routes, which gets the same failures and random numbers as the set's own.
  */
 
-import { present } from "../../base/assert.js";
-import { FAILURE_KINDS } from "../../base/failures/failure-kinds.js";
-import type { FaultInjector } from "../../base/failures/fault-injector.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
-import type { Micros } from "../../base/units/time.js";
-import type { Applications } from "../applications/applications.js";
-import type { ClusterCore } from "../core.js";
-import type { EntryPointChain } from "../entry-points/entry-point-chain.js";
-import { resolveTargets } from "../failures/failure-targets.js";
-import { FailureTimes } from "../failures/failure-times.js";
-import type { FailureListener } from "../failures/failures.js";
-import { lateLinksOf } from "../failures/link-faults.js";
-import type { ProviderApi } from "../failures/provider-api.js";
-import type { FailureModel } from "../model/failures.js";
-import type { NetworkState } from "../network/network.js";
-import type { Member } from "./member.js";
-import { ownTargets } from "./member-model.js";
-import type { Members } from "./members.js";
-import { isShared, SharedFaults } from "./shared-faults.js";
+import { present } from "../../base/assert.ts";
+import { FAILURE_KINDS } from "../../base/failures/failure-kinds.ts";
+import type { FaultInjector } from "../../base/failures/fault-injector.ts";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { Applications } from "../applications/applications.ts";
+import type { ClusterCore } from "../core.ts";
+import type { EntryPointChain } from "../entry-points/entry-point-chain.ts";
+import { resolveTargets } from "../failures/failure-targets.ts";
+import { FailureTimes } from "../failures/failure-times.ts";
+import type { FailureListener } from "../failures/failures.ts";
+import { lateLinksOf } from "../failures/link-faults.ts";
+import type { ProviderApi } from "../failures/provider-api.ts";
+import type { FailureModel } from "../model/failures.ts";
+import type { NetworkState } from "../network/network.ts";
+import type { Member } from "./member.ts";
+import { ownTargets } from "./member-model.ts";
+import type { Members } from "./members.ts";
+import { isShared, SharedFaults } from "./shared-faults.ts";
 
 interface ActiveFailure {
   readonly index: number;

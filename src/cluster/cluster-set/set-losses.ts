@@ -1,16 +1,16 @@
 /** Why pods are out of service. Each cluster knows that of its own pods, and its name is added to the cause. */
-import { targetsAtRisk } from "../../base/failures/failure-kinds.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
-import type { Cause } from "../../base/metrics/causes.js";
-import type { ClusterCore } from "../core.js";
-import { nodesOf } from "../failures/failure-targets.js";
-import type { FailureModel } from "../model/failures.js";
-import { Blame } from "../requests/blame.js";
-import type { Losses } from "../requests/pod-losses.js";
-import { TracedFailures } from "../requests/traced-failures.js";
-import type { PodRecord } from "../store/records.js";
-import { type Member, originalOf } from "./member.js";
-import type { Members } from "./members.js";
+import { targetsAtRisk } from "../../base/failures/failure-kinds.ts";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import type { Cause } from "../../base/metrics/causes.ts";
+import type { ClusterCore } from "../core.ts";
+import { nodesOf } from "../failures/failure-targets.ts";
+import type { FailureModel } from "../model/failures.ts";
+import { Blame } from "../requests/blame.ts";
+import type { Losses } from "../requests/pod-losses.ts";
+import { TracedFailures } from "../requests/traced-failures.ts";
+import type { PodRecord } from "../store/records.ts";
+import { type Member, originalOf } from "./member.ts";
+import type { Members } from "./members.ts";
 
 const ignore = (): void => undefined;
 

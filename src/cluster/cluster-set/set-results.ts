@@ -1,10 +1,10 @@
 /** Adds the results of each cluster to those of the set, which has the users' outcome and the totals of pods and nodes. */
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import type { EventKind } from "../../base/metrics/event-kinds.js";
-import { METRICS } from "../../base/metrics/metric-table.js";
-import { isSkew } from "../../base/metrics/packing-metrics.js";
-import type { MetricValue, Replication, RunTables, SeriesTable } from "../../base/metrics/replication.js";
-import { RunDigest } from "../../engine/digest.js";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import type { EventKind } from "../../base/metrics/event-kinds.ts";
+import { METRICS } from "../../base/metrics/metric-table.ts";
+import { isSkew } from "../../base/metrics/packing-metrics.ts";
+import type { MetricValue, Replication, RunTables, SeriesTable } from "../../base/metrics/replication.ts";
+import { RunDigest } from "../../engine/digest.ts";
 
 export interface ClusterRun {
   readonly name: string;

@@ -5,14 +5,14 @@
  * "namespace sameness" of KEP-1645), with the endpoints, replicas and pods of all clusters together. Every other record
  * is a copy with an id of its own. A change is copied, and its listeners are called, at the instant of the write.
  */
-import type { Model } from "../model/model.js";
-import type { RevisionDefect } from "../model/workload.js";
-import { applyInitialObjects } from "../store/initial-objects.js";
-import type { PodRecord } from "../store/records.js";
-import { ClusterStore } from "../store/store.js";
-import type { StoreTables } from "../store/tables.js";
-import type { ChangeListener } from "../store/writes.js";
-import { ObjectCopies } from "./object-copies.js";
+import type { Model } from "../model/model.ts";
+import type { RevisionDefect } from "../model/workload.ts";
+import { applyInitialObjects } from "../store/initial-objects.ts";
+import type { PodRecord } from "../store/records.ts";
+import { ClusterStore } from "../store/store.ts";
+import type { StoreTables } from "../store/tables.ts";
+import type { ChangeListener } from "../store/writes.ts";
+import { ObjectCopies } from "./object-copies.ts";
 
 export class SetStore extends ClusterStore {
   override readonly livePods = new Set<PodRecord>();

@@ -1,17 +1,17 @@
 /** The kubelets, proxies, API servers and nodes of all clusters together. Each passes a question on to the right cluster. */
 
-import { fail } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import type { Api, ApiClient, ClusterCore } from "../core.js";
-import type { ProbingKubelets } from "../discovery/call-probes.js";
-import type { Kubelets } from "../kubelets/kubelet.js";
-import type { Prober } from "../kubelets/pod-startup.js";
-import { NetworkState } from "../network/network.js";
-import type { PodRecord } from "../store/records.js";
-import type { ObservedEndpoints, ServingPods, Shutdown } from "../traffic/endpoints.js";
-import type { EndpointDetails } from "../traffic/rules/endpoint-choice.js";
-import { originalOf } from "./member.js";
-import type { Members } from "./members.js";
+import { fail } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { Api, ApiClient, ClusterCore } from "../core.ts";
+import type { ProbingKubelets } from "../discovery/call-probes.ts";
+import type { Kubelets } from "../kubelets/kubelet.ts";
+import type { Prober } from "../kubelets/pod-startup.ts";
+import { NetworkState } from "../network/network.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ObservedEndpoints, ServingPods, Shutdown } from "../traffic/endpoints.ts";
+import type { EndpointDetails } from "../traffic/rules/endpoint-choice.ts";
+import { originalOf } from "./member.ts";
+import type { Members } from "./members.ts";
 
 const NO_PODS: readonly number[] = [];
 

@@ -1,16 +1,16 @@
 /** Applies injected failures to what belongs to no cluster: the power of centres, the links, the provider and the entry points. */
-import { present } from "../../base/assert.js";
-import type { DataDamage, FaultInjector, ProviderFault } from "../../base/failures/fault-injector.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
-import type { Topology } from "../../topology/topology.js";
-import type { Applications } from "../applications/applications.js";
-import type { EntryPointChain } from "../entry-points/entry-point-chain.js";
-import { centresOf } from "../failures/failure-targets.js";
-import { FaultCounts } from "../failures/fault-counts.js";
-import { LinkFaults } from "../failures/link-faults.js";
-import type { ProviderApi } from "../failures/provider-api.js";
-import type { Model } from "../model/model.js";
-import type { NetworkState } from "../network/network.js";
+import { present } from "../../base/assert.ts";
+import type { DataDamage, FaultInjector, ProviderFault } from "../../base/failures/fault-injector.ts";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import type { Topology } from "../../topology/topology.ts";
+import type { Applications } from "../applications/applications.ts";
+import type { EntryPointChain } from "../entry-points/entry-point-chain.ts";
+import { centresOf } from "../failures/failure-targets.ts";
+import { FaultCounts } from "../failures/fault-counts.ts";
+import { LinkFaults } from "../failures/link-faults.ts";
+import type { ProviderApi } from "../failures/provider-api.ts";
+import type { Model } from "../model/model.ts";
+import type { NetworkState } from "../network/network.ts";
 
 export function isShared({ kind }: FailureTarget): boolean {
   return kind === "centre" || kind === "site" || kind === "link" || kind === "entryPoint" || kind === "store";

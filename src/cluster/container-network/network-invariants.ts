@@ -3,13 +3,13 @@
  * that each pod has its own IP address. The simulation models neither address translation nor single packets,
  * so the rules about those are not checked.
  */
-import { fail } from "../../base/assert.js";
-import type { Topology } from "../../topology/topology.js";
-import { hasPortConflict } from "../kubelets/port-conflict.js";
-import type { PodRecord } from "../store/records.js";
-import type { PodAddresses } from "./pod-addresses.js";
-import type { PodRoutes } from "./pod-routes.js";
-import { PRINCIPLES, type Principle } from "./rules/principles.js";
+import { fail } from "../../base/assert.ts";
+import type { Topology } from "../../topology/topology.ts";
+import { hasPortConflict } from "../kubelets/port-conflict.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { PodAddresses } from "./pod-addresses.ts";
+import type { PodRoutes } from "./pod-routes.ts";
+import { PRINCIPLES, type Principle } from "./rules/principles.ts";
 
 export interface PodNetwork {
   readonly addresses: PodAddresses;

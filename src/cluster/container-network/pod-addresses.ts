@@ -3,10 +3,10 @@
  * keep it. If no address is free, the pod stays in ContainerCreating and the kubelet keeps retrying.
  */
 
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import type { PodRecord } from "../store/records.js";
-import { ZoneSubnets } from "./zone-subnets.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import type { PodRecord } from "../store/records.ts";
+import { ZoneSubnets } from "./zone-subnets.ts";
 
 /** The kubelet retries a pod that failed to start after 10 s plus up to 50 % jitter (pod_workers.go). */
 const RETRY_US = 10 * SECOND;

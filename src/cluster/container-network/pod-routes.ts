@@ -4,13 +4,13 @@
  * to use a restored link, and mesh networks route around a failed one.
  */
 
-import { MILLISECOND, type Micros } from "../../base/units/time.js";
-import { clusterOfCentre } from "../../topology/topology.js";
-import type { ClusterCore } from "../core.js";
-import type { RandomSource } from "../entry-points/rules/host-failures.js";
-import { DelayedViews } from "../traffic/delayed-views.js";
-import { detectionDelayMs, recoveryDelayMs } from "./rules/cni/convergence.js";
-import type { PathMode } from "./rules/cni/types.js";
+import { MILLISECOND, type Micros } from "../../base/units/time.ts";
+import { clusterOfCentre } from "../../topology/topology.ts";
+import type { ClusterCore } from "../core.ts";
+import type { RandomSource } from "../entry-points/rules/host-failures.ts";
+import { DelayedViews } from "../traffic/delayed-views.ts";
+import { detectionDelayMs, recoveryDelayMs } from "./rules/cni/convergence.ts";
+import type { PathMode } from "./rules/cni/types.ts";
 
 const ANY = -1;
 

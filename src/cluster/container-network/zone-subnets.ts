@@ -3,8 +3,8 @@
  * for itself, for its network interfaces and for a warm pool. A pod can only use an address that its own node holds,
  * so pods can wait for one while other nodes have some to spare.
  */
-import type { ClusterCore } from "../core.js";
-import { addressesTaken, poolTarget, type SubnetAddressing } from "./rules/cni/subnets.js";
+import type { ClusterCore } from "../core.ts";
+import { addressesTaken, poolTarget, type SubnetAddressing } from "./rules/cni/subnets.ts";
 
 export class ZoneSubnets {
   readonly #core: ClusterCore;

@@ -1,9 +1,9 @@
 /** Counts the pods under each PodDisruptionBudget. The counts follow the store's changes, which avoids scanning all pods. */
-import { type NamespacedSelector, SelectorIndex } from "../../kube/api/selector-index.js";
-import { compileLabelSelector } from "../../kube/api/selectors.js";
-import type { PodDisruptionBudgetRecord, PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import { isTerminating } from "./pods.js";
+import { type NamespacedSelector, SelectorIndex } from "../../kube/api/selector-index.ts";
+import { compileLabelSelector } from "../../kube/api/selectors.ts";
+import type { PodDisruptionBudgetRecord, PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import { isTerminating } from "./pods.ts";
 
 /** Bit flags that record whether a pod is counted as existing and as healthy. */
 const EXISTS = 1;

@@ -3,14 +3,14 @@
  * leader's centre, an Event recorder, and the expectations that track pending pod creations and deletions.
  */
 
-import { SECOND } from "../../base/units/time.js";
-import { gracePeriodUs } from "../../kube/api/pods.js";
-import type { ApiClient, ClusterCore, RequestOutcome } from "../core.js";
-import type { PodRecord } from "../store/records.js";
-import type { ApiWrite, NewPod } from "../store/writes.js";
-import { EventRecorder } from "./event-recorder.js";
-import { Expectations } from "./expectations.js";
-import type { QueueOptions, Sync, WorkQueue, WorkQueues } from "./work-queue.js";
+import { SECOND } from "../../base/units/time.ts";
+import { gracePeriodUs } from "../../kube/api/pods.ts";
+import type { ApiClient, ClusterCore, RequestOutcome } from "../core.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ApiWrite, NewPod } from "../store/writes.ts";
+import { EventRecorder } from "./event-recorder.ts";
+import { Expectations } from "./expectations.ts";
+import type { QueueOptions, Sync, WorkQueue, WorkQueues } from "./work-queue.ts";
 
 /** A sync creates pods in batches of 1, 2, 4 and so on (SlowStartInitialBatchSize in pkg/controller). */
 const SLOW_START_INITIAL_BATCH = 1;

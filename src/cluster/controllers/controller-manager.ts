@@ -7,16 +7,16 @@
  * timers.
  */
 
-import { present } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import type { IdleHandler, IdleHandlers } from "../../engine/idle-timers.js";
-import { Inbox } from "../../engine/paused-process.js";
-import type { Handler, Handlers } from "../../engine/simulation.js";
-import type { Api, ApiClient, Clock, ClusterCore, Controller } from "../core.js";
-import type { LeaderCallbacks } from "../leader-election/leader-election.js";
-import type { NodeLifecycle } from "../nodes/node-lifecycle.js";
-import type { ApiChange } from "../store/writes.js";
-import { type ControllerSet, createControllerSet, type SharedParts } from "./controller-set.js";
+import { present } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { IdleHandler, IdleHandlers } from "../../engine/idle-timers.ts";
+import { Inbox } from "../../engine/paused-process.ts";
+import type { Handler, Handlers } from "../../engine/simulation.ts";
+import type { Api, ApiClient, Clock, ClusterCore, Controller } from "../core.ts";
+import type { LeaderCallbacks } from "../leader-election/leader-election.ts";
+import type { NodeLifecycle } from "../nodes/node-lifecycle.ts";
+import type { ApiChange } from "../store/writes.ts";
+import { type ControllerSet, createControllerSet, type SharedParts } from "./controller-set.ts";
 
 const NAME = "kube-controller-manager";
 

@@ -1,18 +1,18 @@
 /** The controllers of one kube-controller-manager process. */
-import type { Micros } from "../../base/units/time.js";
-import type { ClusterCore, Controller } from "../core.js";
-import type { NodeLeases } from "../nodes/leases.js";
-import { NodeLifecycle } from "../nodes/node-lifecycle.js";
-import { TaintEviction } from "../nodes/taint-eviction.js";
-import { DaemonSetController } from "./daemon-set.js";
-import { DeploymentController } from "./deployment.js";
-import { EndpointSliceController } from "./endpoint-slice.js";
-import { JobController } from "./job.js";
-import { NodeTtlController } from "./node-ttl.js";
-import { PodGc } from "./pod-gc.js";
-import { ReplicaSetController } from "./replica-set.js";
-import { StatefulSetController } from "./stateful-set.js";
-import { WorkQueues } from "./work-queue.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { ClusterCore, Controller } from "../core.ts";
+import type { NodeLeases } from "../nodes/leases.ts";
+import { NodeLifecycle } from "../nodes/node-lifecycle.ts";
+import { TaintEviction } from "../nodes/taint-eviction.ts";
+import { DaemonSetController } from "./daemon-set.ts";
+import { DeploymentController } from "./deployment.ts";
+import { EndpointSliceController } from "./endpoint-slice.ts";
+import { JobController } from "./job.ts";
+import { NodeTtlController } from "./node-ttl.ts";
+import { PodGc } from "./pod-gc.ts";
+import { ReplicaSetController } from "./replica-set.ts";
+import { StatefulSetController } from "./stateful-set.ts";
+import { WorkQueues } from "./work-queue.ts";
 
 /**
  * The parts that all kube-controller-manager processes share. A shared controller has only one instance,

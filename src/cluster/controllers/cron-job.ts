@@ -4,12 +4,12 @@
  * the most recent one is started, and only within its starting deadline.
  */
 
-import { MILLISECOND, type Micros } from "../../base/units/time.js";
-import { gracePeriodUs } from "../../kube/api/pods.js";
-import type { ApiClient, ClusterCore, Controller } from "../core.js";
-import type { CronJobModel } from "../model/workload.js";
-import type { JobRecord } from "../store/records.js";
-import type { ApiChange } from "../store/writes.js";
+import { MILLISECOND, type Micros } from "../../base/units/time.ts";
+import { gracePeriodUs } from "../../kube/api/pods.ts";
+import type { ApiClient, ClusterCore, Controller } from "../core.ts";
+import type { CronJobModel } from "../model/workload.ts";
+import type { JobRecord } from "../store/records.ts";
+import type { ApiChange } from "../store/writes.ts";
 
 /** The controller wakes up this long after a scheduled time (nextScheduleDelta). */
 const DELTA_US: Micros = 100 * MILLISECOND;

@@ -3,15 +3,15 @@
  * eligibility have changed.
  */
 
-import type { Micros } from "../../base/units/time.js";
-import { intOrPercentText } from "../../kube/api/int-or-percent.js";
-import type { PodSpec } from "../../kube/api/pods.js";
-import { isTerminal } from "../../kube/api/pods.js";
-import { type DaemonEligibility, daemonEligibility, NOT_ELIGIBLE } from "../../kube/rules/daemon-pods.js";
-import type { NodePredicate } from "../../policies/framework/node-selector.js";
-import type { Model } from "../model/model.js";
-import type { DaemonSetRecord, PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
+import type { Micros } from "../../base/units/time.ts";
+import { intOrPercentText } from "../../kube/api/int-or-percent.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
+import { isTerminal } from "../../kube/api/pods.ts";
+import { type DaemonEligibility, daemonEligibility, NOT_ELIGIBLE } from "../../kube/rules/daemon-pods.ts";
+import type { NodePredicate } from "../../policies/framework/node-selector.ts";
+import type { Model } from "../model/model.ts";
+import type { DaemonSetRecord, PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
 import {
   maySurge,
   surplusOfSurge,
@@ -19,11 +19,11 @@ import {
   type UpdateStep,
   updateMarksOf,
   updateStep,
-} from "./daemon-set-update.js";
-import { Marks } from "./marks.js";
-import type { PodSlots } from "./pod-slots.js";
-import { isTerminating } from "./pods.js";
-import { type SyncWait, waitForPod } from "./sync-result.js";
+} from "./daemon-set-update.ts";
+import { Marks } from "./marks.ts";
+import type { PodSlots } from "./pod-slots.ts";
+import { isTerminating } from "./pods.ts";
+import { type SyncWait, waitForPod } from "./sync-result.ts";
 
 /** `affinity` is the compiled nodeSelector and required node affinity of `spec`. */
 export function eligibilityOf(

@@ -4,13 +4,13 @@
  * like any node without one. With a surge, the new pod is created first.
  */
 
-import { present } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import { resolveIntOrPercent } from "../../kube/api/int-or-percent.js";
-import { isTerminal } from "../../kube/api/pods.js";
-import type { DaemonSetRecord, PodRecord } from "../store/records.js";
-import type { Marks } from "./marks.js";
-import { isAvailable, isTerminating } from "./pods.js";
+import { present } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { resolveIntOrPercent } from "../../kube/api/int-or-percent.ts";
+import { isTerminal } from "../../kube/api/pods.ts";
+import type { DaemonSetRecord, PodRecord } from "../store/records.ts";
+import type { Marks } from "./marks.ts";
+import { isAvailable, isTerminating } from "./pods.ts";
 
 /**
  * A label for the state of a node's DaemonSet pods during a rolling update. A node can have several of these

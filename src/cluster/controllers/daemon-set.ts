@@ -1,19 +1,19 @@
 /** The DaemonSet controller (pkg/controller/daemon), which keeps one pod on each eligible node. */
 
-import { present } from "../../base/assert.js";
-import type { DaemonEligibility } from "../../kube/rules/daemon-pods.js";
-import { compileRequiredNodeAffinity, type NodePredicate } from "../../policies/framework/node-selector.js";
-import type { ClusterCore, Controller } from "../core.js";
-import type { DaemonSetRecord, PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import type { ApiChange, NewPod } from "../store/writes.js";
-import { ControllerLoop } from "./controller-loop.js";
-import { DaemonSetNodes, eligibilityOf } from "./daemon-set-nodes.js";
-import type { UpdateStep } from "./daemon-set-update.js";
-import { FailedPodsBackoff } from "./failed-pods-backoff.js";
-import { PodSlots } from "./pod-slots.js";
-import type { SyncResult } from "./sync-result.js";
-import type { WorkQueues } from "./work-queue.js";
+import { present } from "../../base/assert.ts";
+import type { DaemonEligibility } from "../../kube/rules/daemon-pods.ts";
+import { compileRequiredNodeAffinity, type NodePredicate } from "../../policies/framework/node-selector.ts";
+import type { ClusterCore, Controller } from "../core.ts";
+import type { DaemonSetRecord, PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import type { ApiChange, NewPod } from "../store/writes.ts";
+import { ControllerLoop } from "./controller-loop.ts";
+import { DaemonSetNodes, eligibilityOf } from "./daemon-set-nodes.ts";
+import type { UpdateStep } from "./daemon-set-update.ts";
+import { FailedPodsBackoff } from "./failed-pods-backoff.ts";
+import { PodSlots } from "./pod-slots.ts";
+import type { SyncResult } from "./sync-result.ts";
+import type { WorkQueues } from "./work-queue.ts";
 
 /** The maximum number of creations or deletions per sync (daemon.BurstReplicas). */
 const BURST_REPLICAS = 250;

@@ -2,7 +2,7 @@
  * Computes a Deployment's Progressing condition (pkg/controller/deployment/progress.go) as a pure function of
  * the previous condition and the current counts.
  */
-import type { Micros } from "../../base/units/time.js";
+import type { Micros } from "../../base/units/time.ts";
 
 /** The pod counts in a Deployment's status. */
 export interface RolloutCounts {

@@ -3,8 +3,8 @@
  * (pkg/controller/deployment/util).
  */
 
-import { resolveIntOrPercent } from "../../kube/api/int-or-percent.js";
-import type { DeploymentRecord, ReplicaSetRecord } from "../store/records.js";
+import { resolveIntOrPercent } from "../../kube/api/int-or-percent.ts";
+import type { DeploymentRecord, ReplicaSetRecord } from "../store/records.ts";
 
 /** A new size for a ReplicaSet. */
 export interface Resize {

@@ -4,14 +4,14 @@
  * waits for both controllers and their rate limiters.
  */
 
-import { SECOND } from "../../base/units/time.js";
-import { intOrPercentText } from "../../kube/api/int-or-percent.js";
-import { isTerminal } from "../../kube/api/pods.js";
-import type { ClusterCore, Controller } from "../core.js";
-import type { DeploymentRecord, ReplicaSetRecord } from "../store/records.js";
-import type { ApiChange, ApiWrite } from "../store/writes.js";
-import { ControllerLoop } from "./controller-loop.js";
-import { progressAfter, type RolloutProgress } from "./deployment-progress.js";
+import { SECOND } from "../../base/units/time.ts";
+import { intOrPercentText } from "../../kube/api/int-or-percent.ts";
+import { isTerminal } from "../../kube/api/pods.ts";
+import type { ClusterCore, Controller } from "../core.ts";
+import type { DeploymentRecord, ReplicaSetRecord } from "../store/records.ts";
+import type { ApiChange, ApiWrite } from "../store/writes.ts";
+import { ControllerLoop } from "./controller-loop.ts";
+import { progressAfter, type RolloutProgress } from "./deployment-progress.ts";
 import {
   newReplicaSetSize,
   type Resize,
@@ -20,9 +20,9 @@ import {
   shrinkOld,
   totalAvailable,
   totalReplicas,
-} from "./deployment-sizes.js";
-import type { SyncResult } from "./sync-result.js";
-import type { WorkQueues } from "./work-queue.js";
+} from "./deployment-sizes.ts";
+import type { SyncResult } from "./sync-result.ts";
+import type { WorkQueues } from "./work-queue.ts";
 
 type Done = (ok: boolean) => void;
 

@@ -2,10 +2,10 @@
  * The terminating endpoints and zone hints that the EndpointSlice controller publishes. They are left out where no
  * proxy would read them, so that they cause no events.
  */
-import type { ClusterCore } from "../core.js";
-import type { ServiceRecord } from "../store/records.js";
-import type { EndpointDetails } from "../traffic/rules/endpoint-choice.js";
-import { needsNewHints, zoneHints } from "../traffic/rules/topology-hints.js";
+import type { ClusterCore } from "../core.ts";
+import type { ServiceRecord } from "../store/records.ts";
+import type { EndpointDetails } from "../traffic/rules/endpoint-choice.ts";
+import { needsNewHints, zoneHints } from "../traffic/rules/topology-hints.ts";
 
 /** Nodes with one of these labels do not count towards a zone's CPU. */
 const CONTROL_PLANE_LABELS = ["node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master"];

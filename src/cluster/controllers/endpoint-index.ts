@@ -1,11 +1,11 @@
 /** The pods behind each Service. The index is updated on each pod change, which avoids scanning all pods. */
 
-import { countBelow } from "../../base/units/lists.js";
-import { avalanche } from "../../engine/digest.js";
-import { isTerminal } from "../../kube/api/pods.js";
-import type { PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import { isTerminating } from "./pods.js";
+import { countBelow } from "../../base/units/lists.ts";
+import { avalanche } from "../../engine/digest.ts";
+import { isTerminal } from "../../kube/api/pods.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import { isTerminating } from "./pods.ts";
 
 /** A pod's condition in an EndpointSlice. A pod that has no address or has ended is absent. */
 const ABSENT = 0;

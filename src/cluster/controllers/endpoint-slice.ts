@@ -1,14 +1,14 @@
 /**
  * The EndpointSlice controller (pkg/controller/endpointslice), which publishes the pods behind each Service.
  */
-import { SECOND } from "../../base/units/time.js";
-import type { ClusterCore, Controller } from "../core.js";
-import type { ServiceRecord } from "../store/records.js";
-import type { ApiChange } from "../store/writes.js";
-import { ControllerLoop } from "./controller-loop.js";
-import { endpointDetails, hasOutdatedHints } from "./endpoint-details.js";
-import { EndpointIndex } from "./endpoint-index.js";
-import type { WorkQueues } from "./work-queue.js";
+import { SECOND } from "../../base/units/time.ts";
+import type { ClusterCore, Controller } from "../core.ts";
+import type { ServiceRecord } from "../store/records.ts";
+import type { ApiChange } from "../store/writes.ts";
+import { ControllerLoop } from "./controller-loop.ts";
+import { endpointDetails, hasOutdatedHints } from "./endpoint-details.ts";
+import { EndpointIndex } from "./endpoint-index.ts";
+import type { WorkQueues } from "./work-queue.ts";
 
 /** The initial back-off after a failed sync (endpointslice.defaultSyncBackOff). */
 const SYNC_BACKOFF_US = SECOND;

@@ -3,7 +3,7 @@
  * through the controller's API client and so use up its rate limit. Measurements on a real cluster show that
  * this slows down rollouts.
  */
-import type { ApiClient } from "../core.js";
+import type { ApiClient } from "../core.ts";
 
 /**
  * The number of Events per object after which further ones are dropped. client-go's EventCorrelator has a

@@ -2,7 +2,7 @@
  * Controller expectations (UIDTrackingControllerExpectations in pkg/controller). A controller does not create
  * or delete more pods for an owner until its watch has delivered the earlier creations and deletions.
  */
-import { MINUTE, type Micros } from "../../base/units/time.js";
+import { MINUTE, type Micros } from "../../base/units/time.ts";
 
 /** Expectations expire after this time (ExpectationsTimeout). */
 const TIMEOUT_US = 5 * MINUTE;

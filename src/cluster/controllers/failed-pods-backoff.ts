@@ -4,7 +4,7 @@
  *
  * A DaemonSet backs off from replacing failed pods only in a scenario with `topology.disks` or `workload.diskWrites`.
  */
-import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
+import { MINUTE, type Micros, SECOND } from "../../base/units/time.ts";
 
 const FIRST_US = SECOND;
 const MAX_US = 15 * MINUTE;

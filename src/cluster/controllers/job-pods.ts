@@ -3,9 +3,9 @@
  * pod change instead of by scanning the Job's pods, because finished pods remain in the API and would make
  * each scan slower.
  */
-import { isTerminal } from "../../kube/api/pods.js";
-import type { JobRecord, PodRecord } from "../store/records.js";
-import { isActive, isTerminating, setMembership } from "./pods.js";
+import { isTerminal } from "../../kube/api/pods.ts";
+import type { JobRecord, PodRecord } from "../store/records.ts";
+import { isActive, isTerminating, setMembership } from "./pods.ts";
 
 /**
  * The pods of one Job. The Job controller must call `update` whenever one of the pods changes in the store.

@@ -3,19 +3,19 @@
  * failed.
  */
 
-import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
-import { isTerminal } from "../../kube/api/pods.js";
-import { desiredJobPods } from "../../kube/rules/desired-pods.js";
-import type { ClusterCore, Controller } from "../core.js";
-import { wasSuspended } from "../store/job-record.js";
-import type { JobFailureReason, JobRecord, PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import type { ApiChange, NewPod } from "../store/writes.js";
-import { ControllerLoop } from "./controller-loop.js";
-import { JobPods } from "./job-pods.js";
-import { jobSurplus } from "./pod-ranking.js";
-import { isTerminating } from "./pods.js";
-import type { WorkQueues } from "./work-queue.js";
+import { MINUTE, type Micros, SECOND } from "../../base/units/time.ts";
+import { isTerminal } from "../../kube/api/pods.ts";
+import { desiredJobPods } from "../../kube/rules/desired-pods.ts";
+import type { ClusterCore, Controller } from "../core.ts";
+import { wasSuspended } from "../store/job-record.ts";
+import type { JobFailureReason, JobRecord, PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import type { ApiChange, NewPod } from "../store/writes.ts";
+import { ControllerLoop } from "./controller-loop.ts";
+import { JobPods } from "./job-pods.ts";
+import { jobSurplus } from "./pod-ranking.ts";
+import { isTerminating } from "./pods.ts";
+import type { WorkQueues } from "./work-queue.ts";
 
 /** The maximum number of creations or deletions per sync (job.MaxPodCreateDeletePerSync). */
 const BURST_PODS = 500;

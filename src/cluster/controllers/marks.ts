@@ -2,7 +2,7 @@
  * An index from state labels, called marks, to the ids that have them. It lets a controller find, for
  * example, the StatefulSet ordinals or the nodes that are marked "missing" a pod without scanning them all.
  */
-import { countBelow } from "../../base/units/lists.js";
+import { countBelow } from "../../base/units/lists.ts";
 
 /** A set of integers in ascending order. */
 class SortedIds {

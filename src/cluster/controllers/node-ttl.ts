@@ -4,8 +4,8 @@
  * with the node lifecycle controller's patch of the new Node, which then has to be retried. As measured on a
  * real cluster, most new nodes therefore lose their not-ready taint only after 0.1 to 0.3 s.
  */
-import type { ApiClient, ClusterCore, Controller } from "../core.js";
-import type { ApiChange } from "../store/writes.js";
+import type { ApiClient, ClusterCore, Controller } from "../core.ts";
+import type { ApiChange } from "../store/writes.ts";
 
 export class NodeTtlController implements Controller {
   readonly name = "ttl-controller";

@@ -2,9 +2,9 @@
  * Tracks pods that are Ready but not yet available, because `minReadySeconds` has not passed. These pods need
  * tracking because they become available without any watch event.
  */
-import type { Micros } from "../../base/units/time.js";
-import type { PodRecord } from "../store/records.js";
-import { isAvailable, setMembership } from "./pods.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { PodRecord } from "../store/records.ts";
+import { isAvailable, setMembership } from "./pods.ts";
 
 /** The pods of one workload that are Ready but have not yet been Ready for `minReadySeconds`. */
 export class NotYetAvailablePods {

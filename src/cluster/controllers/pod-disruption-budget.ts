@@ -3,14 +3,14 @@
  * budget's status is computed on demand for preemption, the Eviction API and the node autoscalers.
  */
 
-import type { BudgetLimit } from "../../base/metrics/cause-facts.js";
-import { type BudgetStatus, budgetLimitOf, budgetStatus } from "../../kube/rules/disruption-budgets.js";
-import { evictionVerdict, isEvictedByDrain } from "../../kube/rules/eviction.js";
-import type { DisruptionBudget } from "../../policies/framework/post-filter.js";
-import type { PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import type { CountedBudget } from "./budget-counts.js";
-import { isTerminating } from "./pods.js";
+import type { BudgetLimit } from "../../base/metrics/cause-facts.ts";
+import { type BudgetStatus, budgetLimitOf, budgetStatus } from "../../kube/rules/disruption-budgets.ts";
+import { evictionVerdict, isEvictedByDrain } from "../../kube/rules/eviction.ts";
+import type { DisruptionBudget } from "../../policies/framework/post-filter.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import type { CountedBudget } from "./budget-counts.ts";
+import { isTerminating } from "./pods.ts";
 
 const NONE_DISRUPTED: ReadonlySet<string> = new Set();
 

@@ -7,13 +7,13 @@
  * Unbound terminating pods need no collection, because the store removes them as soon as they are deleted.
  */
 
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { IdleTimer } from "../../engine/idle-timers.js";
-import { isTerminal } from "../../kube/api/pods.js";
-import { TAINT_OUT_OF_SERVICE } from "../../kube/api/well-known.js";
-import type { ApiClient, ClusterCore, Controller } from "../core.js";
-import type { NodeRecord, PodRecord } from "../store/records.js";
-import type { ApiChange, ApiWrite } from "../store/writes.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { IdleTimer } from "../../engine/idle-timers.ts";
+import { isTerminal } from "../../kube/api/pods.ts";
+import { TAINT_OUT_OF_SERVICE } from "../../kube/api/well-known.ts";
+import type { ApiClient, ClusterCore, Controller } from "../core.ts";
+import type { NodeRecord, PodRecord } from "../store/records.ts";
+import type { ApiChange, ApiWrite } from "../store/writes.ts";
 
 /** The default of kube-controller-manager's --terminated-pod-gc-threshold. */
 const TERMINATED_MAX = 12_500;

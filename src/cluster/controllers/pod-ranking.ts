@@ -3,10 +3,10 @@
  * ActivePods (pkg/controller/controller_utils.go).
  */
 
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { podDeletionCost } from "../../kube/api/pods.js";
-import type { ClusterCore } from "../core.js";
-import type { PodRecord } from "../store/records.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { podDeletionCost } from "../../kube/api/pods.ts";
+import type { ClusterCore } from "../core.ts";
+import type { PodRecord } from "../store/records.ts";
 
 const NANOS_PER_MICRO = 1_000;
 interface Ranked {

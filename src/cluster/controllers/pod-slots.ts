@@ -3,11 +3,11 @@
  * for a DaemonSet. The index also keeps the pod counts for the status, and records which slots have changed.
  * It is updated on each pod change, so that a sync has to examine only the changed slots.
  */
-import type { Micros } from "../../base/units/time.js";
-import type { DaemonSetRecord, PodRecord, StatefulSetRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import { NotYetAvailablePods } from "./not-yet-available-pods.js";
-import { isTerminating, setMembership } from "./pods.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { DaemonSetRecord, PodRecord, StatefulSetRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import { NotYetAvailablePods } from "./not-yet-available-pods.ts";
+import { isTerminating, setMembership } from "./pods.ts";
 
 /**
  * The pods of one StatefulSet by ordinal, or of one DaemonSet by node. The ordinal or node is called a slot.

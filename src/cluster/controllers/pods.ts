@@ -1,8 +1,8 @@
 /** Pod predicates that the controllers share (pkg/controller, pkg/api/v1/pod). */
 
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { isTerminal } from "../../kube/api/pods.js";
-import type { PodRecord } from "../store/records.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { isTerminal } from "../../kube/api/pods.ts";
+import type { PodRecord } from "../store/records.ts";
 
 export function isTerminating(pod: PodRecord): boolean {
   return pod.deletingUs >= 0;

@@ -2,11 +2,11 @@
  * The number of active and Ready pods of each ReplicaSet. The counts are updated on each pod change instead
  * of being recomputed.
  */
-import type { Micros } from "../../base/units/time.js";
-import type { PodRecord, ReplicaSetRecord, ReplicaSetStatus } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import { NotYetAvailablePods } from "./not-yet-available-pods.js";
-import { isActive } from "./pods.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { PodRecord, ReplicaSetRecord, ReplicaSetStatus } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import { NotYetAvailablePods } from "./not-yet-available-pods.ts";
+import { isActive } from "./pods.ts";
 
 /**
  * The state in which a pod is counted for its ReplicaSet. Inactive pods, which are terminating or terminated,

@@ -3,15 +3,15 @@
  * `replicas`.
  */
 
-import type { ClusterCore, Controller } from "../core.js";
-import type { PodRecord, ReplicaSetRecord, ReplicaSetStatus } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import type { ApiChange, NewPod } from "../store/writes.js";
-import { ControllerLoop } from "./controller-loop.js";
-import { replicaSetSurplus } from "./pod-ranking.js";
-import { isActive, isAvailable } from "./pods.js";
-import { ReplicaCounts } from "./replica-counts.js";
-import type { WorkQueues } from "./work-queue.js";
+import type { ClusterCore, Controller } from "../core.ts";
+import type { PodRecord, ReplicaSetRecord, ReplicaSetStatus } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import type { ApiChange, NewPod } from "../store/writes.ts";
+import { ControllerLoop } from "./controller-loop.ts";
+import { replicaSetSurplus } from "./pod-ranking.ts";
+import { isActive, isAvailable } from "./pods.ts";
+import { ReplicaCounts } from "./replica-counts.ts";
+import type { WorkQueues } from "./work-queue.ts";
 
 /** The maximum number of creations or deletions per sync (replicaset.BurstReplicas). */
 const BURST_REPLICAS = 500;

@@ -4,15 +4,15 @@
  * recomputed only when its pod or the StatefulSet's revision has changed.
  */
 
-import { present } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import { type IntOrPercent, resolveIntOrPercent } from "../../kube/api/int-or-percent.js";
-import { isTerminal } from "../../kube/api/pods.js";
-import type { PodRecord, StatefulSetRecord } from "../store/records.js";
-import { Marks } from "./marks.js";
-import type { PodSlots } from "./pod-slots.js";
-import { isAvailable, isTerminating } from "./pods.js";
-import { type SyncWait, waitForPod } from "./sync-result.js";
+import { present } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { type IntOrPercent, resolveIntOrPercent } from "../../kube/api/int-or-percent.ts";
+import { isTerminal } from "../../kube/api/pods.ts";
+import type { PodRecord, StatefulSetRecord } from "../store/records.ts";
+import { Marks } from "./marks.ts";
+import type { PodSlots } from "./pod-slots.ts";
+import { isAvailable, isTerminating } from "./pods.ts";
+import { type SyncWait, waitForPod } from "./sync-result.ts";
 
 /** The action of one sync. */
 export type Action =

@@ -7,17 +7,17 @@
  * strategy has no `rollingUpdate` settings, `status.currentReplicas` takes the place of the partition
  * (newVersionedStatefulSetPod).
  */
-import { present } from "../../base/assert.js";
-import { statefulPodLabels, statefulPodName } from "../../kube/rules/desired-pods.js";
-import type { ClusterCore, Controller } from "../core.js";
-import type { StatefulSetRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import type { ApiChange, NewPod } from "../store/writes.js";
-import { ControllerLoop } from "./controller-loop.js";
-import { PodSlots } from "./pod-slots.js";
-import { StatefulSetOrdinals } from "./stateful-set-ordinals.js";
-import type { SyncResult } from "./sync-result.js";
-import type { WorkQueues } from "./work-queue.js";
+import { present } from "../../base/assert.ts";
+import { statefulPodLabels, statefulPodName } from "../../kube/rules/desired-pods.ts";
+import type { ClusterCore, Controller } from "../core.ts";
+import type { StatefulSetRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import type { ApiChange, NewPod } from "../store/writes.ts";
+import { ControllerLoop } from "./controller-loop.ts";
+import { PodSlots } from "./pod-slots.ts";
+import { StatefulSetOrdinals } from "./stateful-set-ordinals.ts";
+import type { SyncResult } from "./sync-result.ts";
+import type { WorkQueues } from "./work-queue.ts";
 
 export class StatefulSetController implements Controller {
   readonly name = "statefulset-controller";

@@ -1,7 +1,7 @@
 /** Every sync of a Deployment, StatefulSet or DaemonSet says whether it made progress, or else what it waits for. */
-import type { RolloutWait } from "../../base/metrics/wait-reasons.js";
-import type { DaemonSetRecord, DeploymentRecord, PodRecord, StatefulSetRecord } from "../store/records.js";
-import { isTerminating } from "./pods.js";
+import type { RolloutWait } from "../../base/metrics/wait-reasons.ts";
+import type { DaemonSetRecord, DeploymentRecord, PodRecord, StatefulSetRecord } from "../store/records.ts";
+import { isTerminating } from "./pods.ts";
 
 export type RolloutRecord = DeploymentRecord | StatefulSetRecord | DaemonSetRecord;
 

@@ -4,12 +4,12 @@
  * stays busy until the API requests of its sync have completed, which includes the time spent in the client's
  * rate limiter. {@link WorkQueues} handles the simulation events of all queues.
  */
-import { assert, fail } from "../../base/assert.js";
-import { dropFirst, everyPair } from "../../base/units/lists.js";
-import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
-import { IdMap } from "../../engine/id-map.js";
-import type { ClusterCore } from "../core.js";
-import type { EventRecorder } from "./event-recorder.js";
+import { assert, fail } from "../../base/assert.ts";
+import { dropFirst, everyPair } from "../../base/units/lists.ts";
+import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.ts";
+import { IdMap } from "../../engine/id-map.ts";
+import type { ClusterCore } from "../core.ts";
+import type { EventRecorder } from "./event-recorder.ts";
 
 /** The back-off of workqueue.DefaultControllerRateLimiter: 5 ms, doubling up to 1000 s. */
 const BACKOFF_BASE_US = 5 * MILLISECOND;

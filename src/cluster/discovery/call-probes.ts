@@ -6,18 +6,18 @@
  * or kills its containers if the call fails. A probe whose result cannot change is not run until a request path
  * changes, so a healthy cluster costs no events.
  */
-import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { Probe } from "../../kube/api/containers.js";
-import type { ClusterCore } from "../core.js";
-import type { Kubelets } from "../kubelets/kubelet.js";
-import { applicationOf } from "../load/application.js";
-import type { Load } from "../load/load.js";
-import { afterProbe, HEALTHY, type ProbeState, ruleOf } from "../load/rules/probes.js";
-import type { PodRecord } from "../store/records.js";
-import type { Traffic } from "../traffic/traffic.js";
-import type { Call, Discovery } from "./discovery.js";
-import { PROBE_KINDS, type ProbeKind } from "./rules/model.js";
+import type { CauseKindName } from "../../base/metrics/cause-kinds.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { Probe } from "../../kube/api/containers.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Kubelets } from "../kubelets/kubelet.ts";
+import { applicationOf } from "../load/application.ts";
+import type { Load } from "../load/load.ts";
+import { afterProbe, HEALTHY, type ProbeState, ruleOf } from "../load/rules/probes.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { Traffic } from "../traffic/traffic.ts";
+import type { Call, Discovery } from "./discovery.ts";
+import { PROBE_KINDS, type ProbeKind } from "./rules/model.ts";
 
 const CAUSE_OF: Readonly<Record<ProbeKind, CauseKindName>> = {
   readiness: "readinessDependency",

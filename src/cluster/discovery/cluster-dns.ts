@@ -1,11 +1,11 @@
 /** Whether lookups in the cluster's DNS succeed, which depends on the CoreDNS pods and on the node-local caches. */
-import type { Micros } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import { isOnlyElsewhere } from "../model/clusters.js";
-import type { ConditionFact } from "../observer.js";
-import type { SuccessRates } from "./discovery.js";
-import { cachedFraction } from "./rules/dns-cache.js";
-import type { DiscoveryModel } from "./rules/model.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import { isOnlyElsewhere } from "../model/clusters.ts";
+import type { ConditionFact } from "../observer.ts";
+import type { SuccessRates } from "./discovery.ts";
+import { cachedFraction } from "./rules/dns-cache.ts";
+import type { DiscoveryModel } from "./rules/model.ts";
 
 /**
  * The caller name for requests that come from a node itself instead of a pod. NetworkPolicies never block

@@ -5,17 +5,17 @@
  * Individual calls are not simulated. Each call has a success probability per centre, which is cached until a
  * Service that it depends on changes.
  */
-import { assert } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import type { PodRecord } from "../store/records.js";
-import { dependsOnNode } from "../traffic/rules/endpoint-choice.js";
-import { ClusterDns } from "./cluster-dns.js";
-import { solveRates } from "./rules/call-cycles.js";
-import { everyTime, kindsOf } from "./rules/call-mix.js";
-import { resolvableAfterUs } from "./rules/dns-cache.js";
-import { hasVariables } from "./rules/environment.js";
-import type { CallModel, DeniedFlow, DiscoveryModel, Unfound } from "./rules/model.js";
+import { assert } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import type { PodRecord } from "../store/records.ts";
+import { dependsOnNode } from "../traffic/rules/endpoint-choice.ts";
+import { ClusterDns } from "./cluster-dns.ts";
+import { solveRates } from "./rules/call-cycles.ts";
+import { everyTime, kindsOf } from "./rules/call-mix.ts";
+import { resolvableAfterUs } from "./rules/dns-cache.ts";
+import { hasVariables } from "./rules/environment.ts";
+import type { CallModel, DeniedFlow, DiscoveryModel, Unfound } from "./rules/model.ts";
 
 export interface Call extends CallModel {
   readonly callee: number;

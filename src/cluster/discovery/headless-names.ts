@@ -3,10 +3,10 @@
  * returned, and keep using old addresses until the cached records expire.
  */
 
-import type { Micros } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import type { ObservedEndpoints } from "../traffic/endpoints.js";
-import { CACHE_US, type DnsCaches, staleFraction, staleMaxUs } from "./rules/dns-cache.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import type { ObservedEndpoints } from "../traffic/endpoints.ts";
+import { CACHE_US, type DnsCaches, staleFraction, staleMaxUs } from "./rules/dns-cache.ts";
 
 /**
  * Clients see a change of endpoints gradually, as their cached DNS records expire. The simulation

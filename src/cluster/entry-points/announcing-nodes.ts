@@ -7,12 +7,12 @@
  * Service therefore use only nodes with an endpoint that is ready, or terminating but still serving. keepalived and
  * BIRD know nothing of endpoints, and need a health check for that.
  */
-import { MILLISECOND } from "../../base/units/time.js";
-import type { EndpointGroup } from "../traffic/endpoint-selection.js";
-import type { EntryPointContext, NoTarget } from "./entry-point.js";
-import { checkDetectionMs, checkRecoveryMs, checkTimingOf } from "./rules/host-failures.js";
-import type { BgpEntryPointModel, EntryPointHost, VrrpEntryPointModel } from "./rules/model.js";
-import { isForwardedPerNode, podsBehindNodes } from "./target-group.js";
+import { MILLISECOND } from "../../base/units/time.ts";
+import type { EndpointGroup } from "../traffic/endpoint-selection.ts";
+import type { EntryPointContext, NoTarget } from "./entry-point.ts";
+import { checkDetectionMs, checkRecoveryMs, checkTimingOf } from "./rules/host-failures.ts";
+import type { BgpEntryPointModel, EntryPointHost, VrrpEntryPointModel } from "./rules/model.ts";
+import { isForwardedPerNode, podsBehindNodes } from "./target-group.ts";
 
 export class AnnouncingNodes {
   /** The Services whose requests get different pods at different hosts. */

@@ -3,10 +3,10 @@
  * the routes that they currently have (ECMP).
  */
 
-import { MILLISECOND, type Micros } from "../../base/units/time.js";
-import type { EndpointGroup } from "../traffic/endpoint-selection.js";
-import { AnnouncingNodes } from "./announcing-nodes.js";
-import type { NoTarget } from "./entry-point.js";
+import { MILLISECOND, type Micros } from "../../base/units/time.ts";
+import type { EndpointGroup } from "../traffic/endpoint-selection.ts";
+import { AnnouncingNodes } from "./announcing-nodes.ts";
+import type { NoTarget } from "./entry-point.ts";
 import {
   type CentreFraction,
   type EntryPoint,
@@ -14,18 +14,18 @@ import {
   fractionsByCentre,
   reaches,
   sentFrom,
-} from "./entry-point.js";
-import { PathChecks } from "./path-checks.js";
-import { errorWaitMs, routeRecoveryMs, routeWithdrawalMs } from "./rules/bgp.js";
+} from "./entry-point.ts";
+import { PathChecks } from "./path-checks.ts";
+import { errorWaitMs, routeRecoveryMs, routeWithdrawalMs } from "./rules/bgp.ts";
 import {
   checkDetectionMs,
   checkRecoveryMs,
   checkTimingOf,
   type HostFailureMode,
   refuses,
-} from "./rules/host-failures.js";
-import type { BgpEntryPointModel, EntryPointHost, HealthCheck } from "./rules/model.js";
-import { distance } from "./rules/nearest.js";
+} from "./rules/host-failures.ts";
+import type { BgpEntryPointModel, EntryPointHost, HealthCheck } from "./rules/model.ts";
+import { distance } from "./rules/nearest.ts";
 
 type LossCause = HostFailureMode | "checkFailed";
 

@@ -7,12 +7,12 @@
  *
  * The Classic Load Balancer, passive health checks and BackendConfigs are not modelled.
  */
-import { assert } from "../../base/assert.js";
-import { MILLISECOND, type Micros } from "../../base/units/time.js";
-import { LABEL_EXCLUDE_FROM_BALANCERS, REMOVAL_TAINTS } from "../../kube/api/well-known.js";
-import type { Ends } from "../network/hops.js";
-import type { EndpointGroup } from "../traffic/endpoint-selection.js";
-import { isDeployedIn } from "./detours.js";
+import { assert } from "../../base/assert.ts";
+import { MILLISECOND, type Micros } from "../../base/units/time.ts";
+import { LABEL_EXCLUDE_FROM_BALANCERS, REMOVAL_TAINTS } from "../../kube/api/well-known.ts";
+import type { Ends } from "../network/hops.ts";
+import type { EndpointGroup } from "../traffic/endpoint-selection.ts";
+import { isDeployedIn } from "./detours.ts";
 import {
   type CentreFraction,
   type EntryPoint,
@@ -21,11 +21,11 @@ import {
   reaches,
   sentFrom,
   whyChecksFail,
-} from "./entry-point.js";
-import { PathChecks } from "./path-checks.js";
-import { checkDetectionMs, checkRecoveryMs, checkTimingOf } from "./rules/host-failures.js";
-import type { CloudLoadBalancerModel, CloudSettings } from "./rules/model.js";
-import { type CheckResponse, isForwardedPerNode, TargetGroup, type TargetRules } from "./target-group.js";
+} from "./entry-point.ts";
+import { PathChecks } from "./path-checks.ts";
+import { checkDetectionMs, checkRecoveryMs, checkTimingOf } from "./rules/host-failures.ts";
+import type { CloudLoadBalancerModel, CloudSettings } from "./rules/model.ts";
+import { type CheckResponse, isForwardedPerNode, TargetGroup, type TargetRules } from "./target-group.ts";
 
 /** Cached DNS answers expire evenly over the TTL. The simulation approximates this in this many steps. */
 const DNS_STEPS = 6;

@@ -8,8 +8,8 @@
  * The exception is a DNS name, whose record for a centre can name that centre's nodes instead. The scenario does not say
  * whether it does, so the model assumes it, and the doubt `skippedEntryPoint` simulates the other reading.
  */
-import type { Model } from "../model/model.js";
-import type { EntryPointModel } from "./rules/model.js";
+import type { Model } from "../model/model.ts";
+import type { EntryPointModel } from "./rules/model.ts";
 
 /** Returns undefined for the kinds that take requests in every centre. */
 export function deployedCentresOf(model: EntryPointModel): readonly number[] | undefined {

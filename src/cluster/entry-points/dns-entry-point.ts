@@ -5,17 +5,17 @@
  * therefore move to the new centre at a constant rate over one TTL. That movement is simulated in steps.
  */
 
-import { shortLived } from "../../base/units/short-lived.js";
-import { MILLISECOND, type Micros } from "../../base/units/time.js";
-import type { Topology } from "../../topology/topology.js";
-import { includesTtl } from "./dns-shifts.js";
-import type { CentreFraction, EntryPoint, EntryPointContext } from "./entry-point.js";
-import { checksUntilUnhealthy } from "./rules/checkers.js";
-import { answerFor, type Candidates, type CentreStates, weightedAnswer } from "./rules/dns-answer.js";
-import { checkDetectionMs, checkRecoveryMs, checkTimingOf } from "./rules/host-failures.js";
-import type { DnsEntryPointModel, WeightedRecord } from "./rules/model.js";
-import { nearestFirst } from "./rules/nearest.js";
-import { ServiceCheck } from "./service-check.js";
+import { shortLived } from "../../base/units/short-lived.ts";
+import { MILLISECOND, type Micros } from "../../base/units/time.ts";
+import type { Topology } from "../../topology/topology.ts";
+import { includesTtl } from "./dns-shifts.ts";
+import type { CentreFraction, EntryPoint, EntryPointContext } from "./entry-point.ts";
+import { checksUntilUnhealthy } from "./rules/checkers.ts";
+import { answerFor, type Candidates, type CentreStates, weightedAnswer } from "./rules/dns-answer.ts";
+import { checkDetectionMs, checkRecoveryMs, checkTimingOf } from "./rules/host-failures.ts";
+import type { DnsEntryPointModel, WeightedRecord } from "./rules/model.ts";
+import { nearestFirst } from "./rules/nearest.ts";
+import { ServiceCheck } from "./service-check.ts";
 
 /** The number of steps in which users move to a changed DNS record during one TTL. */
 const STEPS = 50;

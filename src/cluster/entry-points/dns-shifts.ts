@@ -7,10 +7,10 @@
  *
  * For example, with a TTL of 5m, the last users move 7m after the start of a step of 2m, and at the end of a step of 6m.
  */
-import type { Micros } from "../../base/units/time.js";
-import { mean } from "../../engine/variates.js";
-import type { ActorModel } from "../model/manual-actions.js";
-import type { DnsEntryPointModel } from "./rules/model.js";
+import type { Micros } from "../../base/units/time.ts";
+import { mean } from "../../engine/variates.ts";
+import type { ActorModel } from "../model/manual-actions.ts";
+import type { DnsEntryPointModel } from "./rules/model.ts";
 
 export function isShiftStep({ kind }: { readonly kind: string }): boolean {
   return kind === "shiftTrafficFrom" || kind === "restoreTrafficTo";

@@ -4,20 +4,20 @@
  * every pod, one dead pod can get all nodes ejected.
  */
 
-import { MILLISECOND, type Micros } from "../../base/units/time.js";
-import { clusterOfCentre } from "../../topology/topology.js";
-import type { PodRecord } from "../store/records.js";
-import { type Fate, isSilent } from "../traffic/request-path.js";
-import type { EntryPointContext } from "./entry-point.js";
-import { meanExtraTries } from "./rules/host-failures.js";
-import type { IngressModel, NginxModel } from "./rules/model.js";
+import { MILLISECOND, type Micros } from "../../base/units/time.ts";
+import { clusterOfCentre } from "../../topology/topology.ts";
+import type { PodRecord } from "../store/records.ts";
+import { type Fate, isSilent } from "../traffic/request-path.ts";
+import type { EntryPointContext } from "./entry-point.ts";
+import { meanExtraTries } from "./rules/host-failures.ts";
+import type { IngressModel, NginxModel } from "./rules/model.ts";
 import {
   allEjectedAfterMs,
   ejectedAfterMs,
   ejectedCount,
   ejectionDurationMs,
   type PassiveHealth,
-} from "./rules/passive.js";
+} from "./rules/passive.ts";
 
 /**
  * A server id that stands for all upstream nodes of an external nginx, which are modelled as being ejected

@@ -4,10 +4,10 @@
  * similar delay when the centre has recovered. With several clusters, they also leave the centres of one that has no
  * node up.
  */
-import { assert } from "../../base/assert.js";
-import type { ClusterCore } from "../core.js";
-import type { Machines } from "./machines.js";
-import { nearestFirst } from "./rules/nearest.js";
+import { assert } from "../../base/assert.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Machines } from "./machines.ts";
+import { nearestFirst } from "./rules/nearest.ts";
 
 interface Entry {
   /** The centre at which the users of one home centre currently enter. */

@@ -8,37 +8,37 @@
  * passes every entry point, also one that is deployed only elsewhere (detours.ts).
  */
 
-import { present, unreachable } from "../../base/assert.js";
-import { shortLived } from "../../base/units/short-lived.js";
-import type { Micros } from "../../base/units/time.js";
-import { clusterOfCentre } from "../../topology/topology.js";
-import type { ClusterCore } from "../core.js";
-import type { ClusterModel } from "../model/clusters.js";
-import { retriesWithin, shortestClientWaitUs } from "../traffic/client-wait.js";
-import { DelayedViews } from "../traffic/delayed-views.js";
-import type { EndpointGroup } from "../traffic/endpoint-selection.js";
-import type { ObservedEndpoints, ServingPods } from "../traffic/endpoints.js";
-import type { RequestOutcomes } from "../traffic/request-outcomes.js";
-import { isSilent, NO_RETRY } from "../traffic/request-path.js";
-import { BgpEntryPoint } from "./bgp-entry-point.js";
-import { CloudLoadBalancer } from "./cloud-load-balancer.js";
-import { centresSkippingNext, deployedCentresOf, isDeployedIn } from "./detours.js";
-import { DnsEntryPoint, type StrandedUsers } from "./dns-entry-point.js";
-import { EntryFailover } from "./entry-failover.js";
-import type { CentreFraction, EntryPoint, EntryPointContext, NoTarget, RetryPolicy } from "./entry-point.js";
-import { type Arrival, HostLoads, type Passage } from "./host-loads.js";
-import { IngressEntryPoint } from "./ingress-entry-point.js";
-import { Machines } from "./machines.js";
-import { NodeBalancer } from "./node-balancer.js";
-import type { PathChange } from "./path-change.js";
-import { ProxyRetries } from "./proxy-retries.js";
-import { instanceIn, isPerCluster } from "./rules/cluster-instances.js";
-import type { HostFailureMode } from "./rules/host-failures.js";
-import { type EntryPointHost, type EntryPointModel, hostsOf } from "./rules/model.js";
-import { nearestFirst } from "./rules/nearest.js";
-import { ServicePaths } from "./service-paths.js";
-import { SkippedEntryPoints } from "./skipped-entry-points.js";
-import { VrrpEntryPoint } from "./vrrp-entry-point.js";
+import { present, unreachable } from "../../base/assert.ts";
+import { shortLived } from "../../base/units/short-lived.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { clusterOfCentre } from "../../topology/topology.ts";
+import type { ClusterCore } from "../core.ts";
+import type { ClusterModel } from "../model/clusters.ts";
+import { retriesWithin, shortestClientWaitUs } from "../traffic/client-wait.ts";
+import { DelayedViews } from "../traffic/delayed-views.ts";
+import type { EndpointGroup } from "../traffic/endpoint-selection.ts";
+import type { ObservedEndpoints, ServingPods } from "../traffic/endpoints.ts";
+import type { RequestOutcomes } from "../traffic/request-outcomes.ts";
+import { isSilent, NO_RETRY } from "../traffic/request-path.ts";
+import { BgpEntryPoint } from "./bgp-entry-point.ts";
+import { CloudLoadBalancer } from "./cloud-load-balancer.ts";
+import { centresSkippingNext, deployedCentresOf, isDeployedIn } from "./detours.ts";
+import { DnsEntryPoint, type StrandedUsers } from "./dns-entry-point.ts";
+import { EntryFailover } from "./entry-failover.ts";
+import type { CentreFraction, EntryPoint, EntryPointContext, NoTarget, RetryPolicy } from "./entry-point.ts";
+import { type Arrival, HostLoads, type Passage } from "./host-loads.ts";
+import { IngressEntryPoint } from "./ingress-entry-point.ts";
+import { Machines } from "./machines.ts";
+import { NodeBalancer } from "./node-balancer.ts";
+import type { PathChange } from "./path-change.ts";
+import { ProxyRetries } from "./proxy-retries.ts";
+import { instanceIn, isPerCluster } from "./rules/cluster-instances.ts";
+import type { HostFailureMode } from "./rules/host-failures.ts";
+import { type EntryPointHost, type EntryPointModel, hostsOf } from "./rules/model.ts";
+import { nearestFirst } from "./rules/nearest.ts";
+import { ServicePaths } from "./service-paths.ts";
+import { SkippedEntryPoints } from "./skipped-entry-points.ts";
+import { VrrpEntryPoint } from "./vrrp-entry-point.ts";
 
 /** A fraction of the users' requests that fails before it enters the cluster, and where it fails. */
 export type EntryLoss = {

@@ -1,13 +1,13 @@
 /** The interface that all entry points implement, and the context that their chain provides to them. */
-import type { Micros } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import type { Ends } from "../network/hops.js";
-import type { DelayedViews } from "../traffic/delayed-views.js";
-import type { EndpointGroup, EndpointSelection } from "../traffic/endpoint-selection.js";
-import type { ObservedEndpoints, ServingPods } from "../traffic/endpoints.js";
-import type { PathChange } from "./path-change.js";
-import type { HostFailureMode, RandomSource } from "./rules/host-failures.js";
-import type { EntryPointHost } from "./rules/model.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Ends } from "../network/hops.ts";
+import type { DelayedViews } from "../traffic/delayed-views.ts";
+import type { EndpointGroup, EndpointSelection } from "../traffic/endpoint-selection.ts";
+import type { ObservedEndpoints, ServingPods } from "../traffic/endpoints.ts";
+import type { PathChange } from "./path-change.ts";
+import type { HostFailureMode, RandomSource } from "./rules/host-failures.ts";
+import type { EntryPointHost } from "./rules/model.ts";
 
 /** A fraction of the requests, and the centre to which it is forwarded. */
 export interface CentreFraction {

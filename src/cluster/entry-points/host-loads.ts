@@ -7,9 +7,9 @@
  * For example, a virtual IP sends 100 requests per second to the load balancer in centre a, whose host can handle 60. Of these,
  * 40 fail, although the load balancer has an idle host in b.
  */
-import { sumOf } from "../../base/units/lists.js";
-import type { CentreFraction } from "./entry-point.js";
-import type { EntryPointHost, EntryPointModel } from "./rules/model.js";
+import { sumOf } from "../../base/units/lists.ts";
+import type { CentreFraction } from "./entry-point.ts";
+import type { EntryPointHost, EntryPointModel } from "./rules/model.ts";
 
 /** The requests for a Service that reach an entry point in one centre. */
 export interface Arrival {

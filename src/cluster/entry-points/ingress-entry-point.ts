@@ -3,15 +3,15 @@
  * and the pods fail together with their nodes. A request also fails with a call that the controller makes for it,
  * such as one to an authentication server.
  */
-import { sumOf } from "../../base/units/lists.js";
-import type { RequestOutcomes } from "../traffic/request-outcomes.js";
+import { sumOf } from "../../base/units/lists.ts";
+import type { RequestOutcomes } from "../traffic/request-outcomes.ts";
 import {
   type CentreFraction,
   type EntryPoint,
   type EntryPointContext,
   fractionsByCentre,
   sentFrom,
-} from "./entry-point.js";
+} from "./entry-point.ts";
 
 export class IngressEntryPoint implements EntryPoint {
   readonly #context: EntryPointContext;

@@ -2,13 +2,13 @@
  * Tracks which machines are up. After its power returns, a machine must boot first, whether it is a dedicated
  * entry point host or a cluster node.
  */
-import { present } from "../../base/assert.js";
-import { shortLived } from "../../base/units/short-lived.js";
-import { quantile } from "../../engine/variates.js";
-import { clusterOfCentre } from "../../topology/topology.js";
-import type { ClusterCore } from "../core.js";
-import type { DelayedViews } from "../traffic/delayed-views.js";
-import type { EntryPointHost } from "./rules/model.js";
+import { present } from "../../base/assert.ts";
+import { shortLived } from "../../base/units/short-lived.ts";
+import { quantile } from "../../engine/variates.ts";
+import { clusterOfCentre } from "../../topology/topology.ts";
+import type { ClusterCore } from "../core.ts";
+import type { DelayedViews } from "../traffic/delayed-views.ts";
+import type { EntryPointHost } from "./rules/model.ts";
 
 export class Machines {
   readonly #core: ClusterCore;

@@ -5,10 +5,10 @@
  * target group instead.
  */
 
-import { MILLISECOND, type Micros } from "../../base/units/time.js";
-import type { Ends } from "../network/hops.js";
-import type { EndpointGroup } from "../traffic/endpoint-selection.js";
-import { isDeployedIn } from "./detours.js";
+import { MILLISECOND, type Micros } from "../../base/units/time.ts";
+import type { Ends } from "../network/hops.ts";
+import type { EndpointGroup } from "../traffic/endpoint-selection.ts";
+import { isDeployedIn } from "./detours.ts";
 import {
   afterHop,
   type CentreFraction,
@@ -18,12 +18,12 @@ import {
   reaches,
   sentFrom,
   whyChecksFail,
-} from "./entry-point.js";
-import { PathChecks } from "./path-checks.js";
-import { checkRecoveryMs, checkTimingOf, haproxyDetectionMs } from "./rules/host-failures.js";
-import type { EntryPointHost, LoadBalancerModel, NginxModel, NodePortModel } from "./rules/model.js";
-import { nearestFirst } from "./rules/nearest.js";
-import { type CheckResponse, isForwardedPerNode, TargetGroup, type TargetRules } from "./target-group.js";
+} from "./entry-point.ts";
+import { PathChecks } from "./path-checks.ts";
+import { checkRecoveryMs, checkTimingOf, haproxyDetectionMs } from "./rules/host-failures.ts";
+import type { EntryPointHost, LoadBalancerModel, NginxModel, NodePortModel } from "./rules/model.ts";
+import { nearestFirst } from "./rules/nearest.ts";
+import { type CheckResponse, isForwardedPerNode, TargetGroup, type TargetRules } from "./target-group.ts";
 
 interface NodeCounts {
   /**

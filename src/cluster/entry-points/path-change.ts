@@ -1,6 +1,6 @@
 /** Describes why an entry point has changed the path of requests. */
-import type { Milestone, UserStage } from "../../base/metrics/recovery-breakdown.js";
-import type { Micros } from "../../base/units/time.js";
+import type { Milestone, UserStage } from "../../base/metrics/recovery-breakdown.ts";
+import type { Micros } from "../../base/units/time.ts";
 
 export interface PathChange {
   /** The time of the failure or recovery that the entry point has now detected. */

@@ -5,11 +5,11 @@
  * next change is sampled, so single checks need no events. Moderate loss hardly ever withdraws a target, heavy loss
  * or delay withdraws it until the repair, and in between it flaps.
  */
-import { MILLISECOND, type Micros } from "../../base/units/time.js";
-import { quantile } from "../../engine/variates.js";
-import type { EntryPointContext } from "./entry-point.js";
-import { checkDetectionMs, checkRecoveryMs, checkTimingOf, meanExtraTries } from "./rules/host-failures.js";
-import type { HealthCheck } from "./rules/model.js";
+import { MILLISECOND, type Micros } from "../../base/units/time.ts";
+import { quantile } from "../../engine/variates.ts";
+import type { EntryPointContext } from "./entry-point.ts";
+import { checkDetectionMs, checkRecoveryMs, checkTimingOf, meanExtraTries } from "./rules/host-failures.ts";
+import type { HealthCheck } from "./rules/model.ts";
 
 interface Verdict {
   readonly target: number;

@@ -1,10 +1,10 @@
 /** Decides how the last proxy before the pods, an ingress controller or an external nginx, retries each Service's requests. */
-import { MILLISECOND } from "../../base/units/time.js";
-import { shortestClientWaitUs } from "../traffic/client-wait.js";
-import type { RequestOutcomes } from "../traffic/request-outcomes.js";
-import { Ejections, type Tries } from "./ejections.js";
-import type { EntryPointContext, RetryPolicy } from "./entry-point.js";
-import type { IngressModel, IngressRetries, NginxModel } from "./rules/model.js";
+import { MILLISECOND } from "../../base/units/time.ts";
+import { shortestClientWaitUs } from "../traffic/client-wait.ts";
+import type { RequestOutcomes } from "../traffic/request-outcomes.ts";
+import { Ejections, type Tries } from "./ejections.ts";
+import type { EntryPointContext, RetryPolicy } from "./entry-point.ts";
+import type { IngressModel, IngressRetries, NginxModel } from "./rules/model.ts";
 
 export class ProxyRetries {
   readonly #default: RetryPolicy;

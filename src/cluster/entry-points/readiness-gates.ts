@@ -3,12 +3,12 @@
  * health check. The simulation adds that time to the pod's start, and the load balancer then uses the pod as soon as it
  * is Ready.
  */
-import type { Micros } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import { PROVIDER_RETRY_MAX_US } from "../model/fixed-timers.js";
-import { isForeign } from "../network/rules/locations.js";
-import type { PodRecord } from "../store/records.js";
-import { ServicePaths } from "./service-paths.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import { PROVIDER_RETRY_MAX_US } from "../model/fixed-timers.ts";
+import { isForeign } from "../network/rules/locations.ts";
+import type { PodRecord } from "../store/records.ts";
+import { ServicePaths } from "./service-paths.ts";
 
 export class ReadinessGates {
   readonly #core: ClusterCore;

@@ -2,10 +2,10 @@
  * The health checks of a DNS name that request a Service through each centre (`check.service`). They run only from a
  * change of the request paths until their verdicts are at rest, so a steady cluster costs no events.
  */
-import type { Micros } from "../../base/units/time.js";
-import type { EntryPointContext } from "./entry-point.js";
-import { afterCheck, type Checkers, healthyCheckers, isAtRest, isHealthy } from "./rules/checkers.js";
-import type { DnsEntryPointModel } from "./rules/model.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { EntryPointContext } from "./entry-point.ts";
+import { afterCheck, type Checkers, healthyCheckers, isAtRest, isHealthy } from "./rules/checkers.ts";
+import type { DnsEntryPointModel } from "./rules/model.ts";
 
 interface CheckedCentre {
   readonly centre: number;

@@ -2,9 +2,9 @@
  * Says which entry points a Service's requests pass. The entry points in front of an ingress controller forward to
  * the controller's Service, whatever Service the request is for.
  */
-import { assert } from "../../base/assert.js";
-import type { ClusterCore } from "../core.js";
-import type { EntryPointModel } from "./rules/model.js";
+import { assert } from "../../base/assert.ts";
+import type { ClusterCore } from "../core.ts";
+import type { EntryPointModel } from "./rules/model.ts";
 
 interface Ingress {
   readonly position: number;

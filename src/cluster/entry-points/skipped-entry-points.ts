@@ -1,8 +1,8 @@
 /** Records where a DNS name has led users past an entry point that is not deployed there (detours.ts). */
-import { present } from "../../base/assert.js";
-import type { SkippedEntryPoint } from "../../base/metrics/replication.js";
-import type { ClusterCore } from "../core.js";
-import type { CentreFraction } from "./entry-point.js";
+import { present } from "../../base/assert.ts";
+import type { SkippedEntryPoint } from "../../base/metrics/replication.ts";
+import type { ClusterCore } from "../core.ts";
+import type { CentreFraction } from "./entry-point.ts";
 
 /** Returns where the name at a position of the chain sends the users of a centre. */
 type Answers = (position: number, home: number) => readonly CentreFraction[];

@@ -5,13 +5,13 @@
  * With `externalTrafficPolicy: Local`, the health check of a node goes to the Service's healthCheckNodePort, which
  * succeeds only while the node's kube-proxy knows a ready endpoint on that node.
  */
-import type { Micros } from "../../base/units/time.js";
-import type { Provider } from "../core.js";
-import type { EndpointGroup } from "../traffic/endpoint-selection.js";
-import { readyEndpoints } from "../traffic/rules/endpoint-choice.js";
-import type { EntryPointContext } from "./entry-point.js";
-import { PathChecks } from "./path-checks.js";
-import type { HealthCheck } from "./rules/model.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { Provider } from "../core.ts";
+import type { EndpointGroup } from "../traffic/endpoint-selection.ts";
+import { readyEndpoints } from "../traffic/rules/endpoint-choice.ts";
+import type { EntryPointContext } from "./entry-point.ts";
+import { PathChecks } from "./path-checks.ts";
+import type { HealthCheck } from "./rules/model.ts";
 
 /** How a target reacts to a health check. */
 export type CheckResponse = "passes" | "fails" | "silent";

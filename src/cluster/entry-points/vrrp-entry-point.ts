@@ -4,26 +4,26 @@
  * one on their side.
  */
 
-import { MILLISECOND, type Micros } from "../../base/units/time.js";
-import type { EndpointGroup } from "../traffic/endpoint-selection.js";
-import { AnnouncingNodes } from "./announcing-nodes.js";
-import { isDeployedIn } from "./detours.js";
-import type { NoTarget } from "./entry-point.js";
+import { MILLISECOND, type Micros } from "../../base/units/time.ts";
+import type { EndpointGroup } from "../traffic/endpoint-selection.ts";
+import { AnnouncingNodes } from "./announcing-nodes.ts";
+import { isDeployedIn } from "./detours.ts";
+import type { NoTarget } from "./entry-point.ts";
 import {
   type CentreFraction,
   type EntryPoint,
   type EntryPointContext,
   reaches,
   sentFrom,
-} from "./entry-point.js";
-import { PathChecks } from "./path-checks.js";
+} from "./entry-point.ts";
+import { PathChecks } from "./path-checks.ts";
 import {
   checkDetectionMs,
   checkRecoveryMs,
   checkTimingOf,
   type HostFailureMode,
-} from "./rules/host-failures.js";
-import type { EntryPointHost, VrrpEntryPointModel } from "./rules/model.js";
+} from "./rules/host-failures.ts";
+import type { EntryPointHost, VrrpEntryPointModel } from "./rules/model.ts";
 import {
   preemptMs,
   priorityOf,
@@ -31,7 +31,7 @@ import {
   staleNeighbourMs,
   stepsDownSilently,
   takeOverMs,
-} from "./rules/vrrp.js";
+} from "./rules/vrrp.ts";
 
 interface CentreState {
   readonly centre: number;

@@ -4,20 +4,20 @@
  * detailed etcd model, which is validated against a real etcd.
  */
 
-import { measurement } from "../../base/metrics/metric-table.js";
-import { quantileSorted } from "../../base/metrics/quantiles.js";
-import type { Replication } from "../../base/metrics/replication.js";
-import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
-import { targetOf } from "../../etcd/clients/client-record.js";
-import { LatencyProbe } from "../../etcd/clients/workloads.js";
-import { MEASURED_COSTS } from "../../etcd/defaults.js";
-import { ETCD_MODEL_DEFAULTS, type EtcdModel, type PathModel } from "../../etcd/model.js";
-import { EtcdSimulation } from "../../etcd/simulation.js";
-import { inSeries, type Route } from "../../topology/routing.js";
-import { linkBetween } from "../../topology/topology.js";
-import { clustersOf } from "../model/clusters.js";
-import type { Model } from "../model/model.js";
-import { centreAt } from "../network/rules/locations.js";
+import { measurement } from "../../base/metrics/metric-table.ts";
+import { quantileSorted } from "../../base/metrics/quantiles.ts";
+import type { Replication } from "../../base/metrics/replication.ts";
+import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.ts";
+import { targetOf } from "../../etcd/clients/client-record.ts";
+import { LatencyProbe } from "../../etcd/clients/workloads.ts";
+import { MEASURED_COSTS } from "../../etcd/defaults.ts";
+import { ETCD_MODEL_DEFAULTS, type EtcdModel, type PathModel } from "../../etcd/model.ts";
+import { EtcdSimulation } from "../../etcd/simulation.ts";
+import { inSeries, type Route } from "../../topology/routing.ts";
+import { linkBetween } from "../../topology/topology.ts";
+import { clustersOf } from "../model/clusters.ts";
+import type { Model } from "../model/model.ts";
+import { centreAt } from "../network/rules/locations.ts";
 
 const WRITES = 200;
 const PAUSE_US = 10 * MILLISECOND;

@@ -2,13 +2,13 @@
  * Switches the API's writes between computed commits (`etcd/computed-commits.ts`) and Raft. They are computed from the
  * first write that finds the group steady until the next change. All times are on the group's clock.
  */
-import type { Micros } from "../../base/units/time.js";
-import { ComputedCommits } from "../../etcd/computed-commits.js";
-import type { EtcdGroup } from "../../etcd/group.js";
-import { type Paths, steadyQuorumOf } from "../../etcd/steady-quorum.js";
-import type { Model } from "../model/model.js";
-import type { NetworkState } from "../network/network.js";
-import type { SlowDisks } from "./etcd-disks.js";
+import type { Micros } from "../../base/units/time.ts";
+import { ComputedCommits } from "../../etcd/computed-commits.ts";
+import type { EtcdGroup } from "../../etcd/group.ts";
+import { type Paths, steadyQuorumOf } from "../../etcd/steady-quorum.ts";
+import type { Model } from "../model/model.ts";
+import type { NetworkState } from "../network/network.ts";
+import type { SlowDisks } from "./etcd-disks.ts";
 
 export class EtcdCommits {
   /** The number of writes that were proposed while commits were computed. */

@@ -1,10 +1,10 @@
 /** Models slow disks of etcd members, on which each fsync of the write-ahead log takes longer. */
-import { assert, present } from "../../base/assert.js";
-import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
-import { scaled } from "../../engine/variates.js";
-import type { DatabaseHost } from "../../etcd/database/host.js";
-import type { EtcdGroup } from "../../etcd/group.js";
-import type { Model } from "../model/model.js";
+import { assert, present } from "../../base/assert.ts";
+import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.ts";
+import { scaled } from "../../engine/variates.ts";
+import type { DatabaseHost } from "../../etcd/database/host.ts";
+import type { EtcdGroup } from "../../etcd/group.ts";
+import type { Model } from "../model/model.ts";
 
 /**
  * The minimum interval between simulated Lease renewals. One fsync covers all entries that arrived meanwhile,

@@ -4,17 +4,17 @@
  * starts from, and sees and stops only what can be reached from there.
  */
 
-import { present } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import { FormerMembers } from "../../etcd/former-members.js";
-import type { EtcdGroup } from "../../etcd/group.js";
-import type { Backup, StartOptions } from "../../etcd/group-types.js";
-import type { MemberAddRequest, MemberPromoteRequest, MemberRemoveRequest } from "../../etcd/requests.js";
-import { membersOf } from "../../raft/configuration.js";
-import type { Configuration } from "../../raft/state.js";
-import type { ApiServers } from "../api-servers/api-servers.js";
-import type { ClusterCore } from "../core.js";
-import { locationCount } from "../network/rules/locations.js";
+import { present } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { FormerMembers } from "../../etcd/former-members.ts";
+import type { EtcdGroup } from "../../etcd/group.ts";
+import type { Backup, StartOptions } from "../../etcd/group-types.ts";
+import type { MemberAddRequest, MemberPromoteRequest, MemberRemoveRequest } from "../../etcd/requests.ts";
+import { membersOf } from "../../raft/configuration.ts";
+import type { Configuration } from "../../raft/state.ts";
+import type { ApiServers } from "../api-servers/api-servers.ts";
+import type { ClusterCore } from "../core.ts";
+import { locationCount } from "../network/rules/locations.ts";
 
 export type MemberChange = MemberAddRequest | MemberPromoteRequest | MemberRemoveRequest;
 

@@ -3,11 +3,11 @@
  * and the links between the hosts.
  */
 
-import { SECOND } from "../../base/units/time.js";
-import { type BackgroundTraffic, ETCD_MODEL_DEFAULTS, type EtcdModel } from "../../etcd/model.js";
-import type { Model } from "../model/model.js";
-import type { NetworkState } from "../network/network.js";
-import { locationName } from "../network/rules/locations.js";
+import { SECOND } from "../../base/units/time.ts";
+import { type BackgroundTraffic, ETCD_MODEL_DEFAULTS, type EtcdModel } from "../../etcd/model.ts";
+import type { Model } from "../model/model.ts";
+import type { NetworkState } from "../network/network.ts";
+import { locationName } from "../network/rules/locations.ts";
 
 /**
  * Lease renewals, reads and the bodies of objects are not simulated as etcd messages. These estimates of their volume

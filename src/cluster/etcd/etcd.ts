@@ -9,32 +9,32 @@
  * idle period is computed instead of simulated (`etcd/idle-fast-forward.ts`, `etcd/steady-partition.ts`).
  * The writes of a steady group do not wake the members either (`etcd-commits.ts`).
  */
-import { present } from "../../base/assert.js";
-import { everyPair } from "../../base/units/lists.js";
-import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
-import { type NestedSimulation, Simulation } from "../../engine/simulation.js";
-import { SlotTable } from "../../engine/slots.js";
-import { Database } from "../../etcd/database/database.js";
-import type { CommandListener } from "../../etcd/database/maintenance.js";
-import { ETCD_EVENTS, type EtcdEvent } from "../../etcd/events.js";
-import { EtcdGroup } from "../../etcd/group.js";
-import { type MaintenanceCommand, raftId } from "../../etcd/model.js";
-import { TcpNetwork } from "../../etcd/tcp/tcp.js";
-import type { RaftNode } from "../../raft/node.js";
-import { NONE } from "../../raft/state.js";
-import type { ClusterCore, Etcd } from "../core.js";
-import type { NetworkState } from "../network/network.js";
-import { EtcdCommits } from "./etcd-commits.js";
-import { FIRST_RENEWAL_ID, SlowDisks } from "./etcd-disks.js";
+import { present } from "../../base/assert.ts";
+import { everyPair } from "../../base/units/lists.ts";
+import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.ts";
+import { type NestedSimulation, Simulation } from "../../engine/simulation.ts";
+import { SlotTable } from "../../engine/slots.ts";
+import { Database } from "../../etcd/database/database.ts";
+import type { CommandListener } from "../../etcd/database/maintenance.ts";
+import { ETCD_EVENTS, type EtcdEvent } from "../../etcd/events.ts";
+import { EtcdGroup } from "../../etcd/group.ts";
+import { type MaintenanceCommand, raftId } from "../../etcd/model.ts";
+import { TcpNetwork } from "../../etcd/tcp/tcp.ts";
+import type { RaftNode } from "../../raft/node.ts";
+import { NONE } from "../../raft/state.ts";
+import type { ClusterCore, Etcd } from "../core.ts";
+import type { NetworkState } from "../network/network.ts";
+import { EtcdCommits } from "./etcd-commits.ts";
+import { FIRST_RENEWAL_ID, SlowDisks } from "./etcd-disks.ts";
 import {
   type AppliedLog,
   type ChangeResult,
   EtcdMembership,
   type LostWrites,
   type MemberChange,
-} from "./etcd-membership.js";
-import { etcdModelOf } from "./etcd-model.js";
-import { pathCopier } from "./host-paths.js";
+} from "./etcd-membership.ts";
+import { etcdModelOf } from "./etcd-model.ts";
+import { pathCopier } from "./host-paths.ts";
 
 /**
  * The members connect and elect a leader before the run begins. These are the polling interval and the time

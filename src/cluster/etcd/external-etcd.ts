@@ -2,7 +2,7 @@
  * A datastore outside the cluster, such as the etcd of a managed control plane. It never fails, so Raft is not
  * simulated. The API servers see one member, which applies each write immediately.
  */
-import type { Etcd } from "../core.js";
+import type { Etcd } from "../core.ts";
 
 const MEMBER = 0;
 const VOTERS = [MEMBER];

@@ -1,7 +1,7 @@
 /** Copies the partitions, latency and packet loss of the cluster's network to the paths between etcd's hosts. */
-import { mean } from "../../engine/variates.js";
-import type { TcpNetwork } from "../../etcd/tcp/tcp.js";
-import type { NetworkState } from "../network/network.js";
+import { mean } from "../../engine/variates.ts";
+import type { TcpNetwork } from "../../etcd/tcp/tcp.ts";
+import type { NetworkState } from "../network/network.ts";
 
 /**
  * Returns the function to call after each change of `network`. `locations` has the location of each host, and `tcp` must

@@ -4,30 +4,30 @@
  * failures that took it down have been repaired.
  */
 
-import { fail, present } from "../../base/assert.js";
+import { fail, present } from "../../base/assert.ts";
 import type {
   ClockSkew,
   DataDamage,
   FaultInjector,
   ProviderFault,
   Slowdown,
-} from "../../base/failures/fault-injector.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
-import type { Micros } from "../../base/units/time.js";
-import type { Applications } from "../applications/applications.js";
-import type { ClusterCore } from "../core.js";
-import type { EntryPointChain } from "../entry-points/entry-point-chain.js";
-import type { EtcdMembers } from "../etcd/etcd.js";
-import type { Kubelets } from "../kubelets/kubelet.js";
-import type { Kubectl } from "../manual-actions/kubectl.js";
-import type { NetworkState } from "../network/network.js";
-import { locationOfNode } from "../network/rules/locations.js";
-import type { Instances } from "../nodes/instances.js";
-import type { NodeLeases } from "../nodes/leases.js";
-import { centresOf, locationsOf, nodesOf, podKey, processesIn } from "./failure-targets.js";
-import { FaultCounts } from "./fault-counts.js";
-import { LinkFaults } from "./link-faults.js";
-import type { ProviderApi } from "./provider-api.js";
+} from "../../base/failures/fault-injector.ts";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { Applications } from "../applications/applications.ts";
+import type { ClusterCore } from "../core.ts";
+import type { EntryPointChain } from "../entry-points/entry-point-chain.ts";
+import type { EtcdMembers } from "../etcd/etcd.ts";
+import type { Kubelets } from "../kubelets/kubelet.ts";
+import type { Kubectl } from "../manual-actions/kubectl.ts";
+import type { NetworkState } from "../network/network.ts";
+import { locationOfNode } from "../network/rules/locations.ts";
+import type { Instances } from "../nodes/instances.ts";
+import type { NodeLeases } from "../nodes/leases.ts";
+import { centresOf, locationsOf, nodesOf, podKey, processesIn } from "./failure-targets.ts";
+import { FaultCounts } from "./fault-counts.ts";
+import { LinkFaults } from "./link-faults.ts";
+import type { ProviderApi } from "./provider-api.ts";
 
 /** The instances of one control plane component. */
 interface Processes {

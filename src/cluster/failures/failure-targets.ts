@@ -3,15 +3,15 @@
  * that measures recovery both use these functions, so they agree on what a failure affects.
  */
 
-import type { TargetName } from "../../base/failures/target-names.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
-import { clusterNames, clusterOfCentre, type Topology } from "../../topology/topology.js";
-import { isActive } from "../controllers/pods.js";
-import { hostsOf } from "../entry-points/rules/model.js";
-import type { ControlPlaneModel } from "../model/control-plane.js";
-import type { Model } from "../model/model.js";
-import { clusterAt, locationCount, locationName, locationOfNode } from "../network/rules/locations.js";
-import type { PodRecord } from "../store/records.js";
+import type { TargetName } from "../../base/failures/target-names.ts";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import { clusterNames, clusterOfCentre, type Topology } from "../../topology/topology.ts";
+import { isActive } from "../controllers/pods.ts";
+import { hostsOf } from "../entry-points/rules/model.ts";
+import type { ControlPlaneModel } from "../model/control-plane.ts";
+import type { Model } from "../model/model.ts";
+import { clusterAt, locationCount, locationName, locationOfNode } from "../network/rules/locations.ts";
+import type { PodRecord } from "../store/records.ts";
 
 /**
  * Replaces each `nodeOf` target, which names a workload or a single pod, with a node. Among the matching pods

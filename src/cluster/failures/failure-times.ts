@@ -1,12 +1,12 @@
 /** Decides when each failure of the scenario begins and ends, and schedules `failure-begin` and `failure-end`. */
-import { present } from "../../base/assert.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
-import type { Micros } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
-import { quantile } from "../../engine/variates.js";
-import type { ClusterCore } from "../core.js";
-import { type FailureModel, statedDuration } from "../model/failures.js";
-import { lateLinksOf } from "./link-faults.js";
+import { present } from "../../base/assert.ts";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { Variate } from "../../base/units/variate.ts";
+import { quantile } from "../../engine/variates.ts";
+import type { ClusterCore } from "../core.ts";
+import { type FailureModel, statedDuration } from "../model/failures.ts";
+import { lateLinksOf } from "./link-faults.ts";
 
 /**
  * The upper limit for a sampled time to failure or repair, which is longer than any run. Without it, a

@@ -1,15 +1,15 @@
 /** Injects the scenario's failures into a cluster, and repairs them. `FAILURE_KINDS` defines the effect of each kind. */
-import { present } from "../../base/assert.js";
-import { FAILURE_KINDS } from "../../base/failures/failure-kinds.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
-import type { Micros } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import type { FailureModel } from "../model/failures.js";
-import { ClusterFaults, type FallibleParts } from "./cluster-faults.js";
-import { centresOf, nodesOf, resolveTargets } from "./failure-targets.js";
-import { FailureTimes } from "./failure-times.js";
-import { lateLinksOf } from "./link-faults.js";
-import { NodeRepairs } from "./node-repairs.js";
+import { present } from "../../base/assert.ts";
+import { FAILURE_KINDS } from "../../base/failures/failure-kinds.ts";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import type { FailureModel } from "../model/failures.ts";
+import { ClusterFaults, type FallibleParts } from "./cluster-faults.ts";
+import { centresOf, nodesOf, resolveTargets } from "./failure-targets.ts";
+import { FailureTimes } from "./failure-times.ts";
+import { lateLinksOf } from "./link-faults.ts";
+import { NodeRepairs } from "./node-repairs.ts";
 
 /**
  * Receives notifications about injected failures. A failure is identified by its index in `model.failures`.

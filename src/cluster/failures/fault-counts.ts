@@ -1,6 +1,6 @@
 /** Keeps a process in a failed state until the last of several overlapping failures is repaired. */
-import { assert } from "../../base/assert.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
+import { assert } from "../../base/assert.ts";
+import type { FailureTarget } from "../../base/failures/targets.ts";
 
 /**
  * Counts, for each process, the active failures that put it in one particular state, such as killed or

@@ -1,12 +1,12 @@
 /** Applies injected failures to the links between centres. */
-import { assert } from "../../base/assert.js";
-import type { Slowdown } from "../../base/failures/fault-injector.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
-import type { FailureModel } from "../model/failures.js";
-import type { Model } from "../model/model.js";
-import type { NetworkState } from "../network/network.js";
-import { externalLocation } from "../network/rules/locations.js";
-import { centresOf } from "./failure-targets.js";
+import { assert } from "../../base/assert.ts";
+import type { Slowdown } from "../../base/failures/fault-injector.ts";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import type { FailureModel } from "../model/failures.ts";
+import type { Model } from "../model/model.ts";
+import type { NetworkState } from "../network/network.ts";
+import { externalLocation } from "../network/rules/locations.ts";
+import { centresOf } from "./failure-targets.ts";
 
 type Link = [from: number, to: number];
 

@@ -2,19 +2,19 @@
  * The repair of a node that has lost power by itself, as the scenario's `provider` performs it. The loss of a rack or a
  * zone is left alone: no provider documents what it does then, and it probably cannot reach the machines.
  */
-import type { Micros } from "../../base/units/time.js";
-import { quantile } from "../../engine/variates.js";
-import { isNodeLocal } from "../../kube/api/provisioners.js";
-import { hasOneLonghornReplica } from "../../kube/api/storage.js";
-import { LABEL_HOSTNAME } from "../../kube/api/well-known.js";
-import { repairerOfNode } from "../../kube/providers/detect.js";
-import { classedClaimsOf } from "../../policies/framework/claim-classes.js";
-import { VolumeTable } from "../../policies/framework/volumes.js";
-import type { ClusterCore } from "../core.js";
-import type { Kubectl } from "../manual-actions/kubectl.js";
-import type { Model } from "../model/model.js";
-import { locationOfNode } from "../network/rules/locations.js";
-import type { ClusterFaults } from "./cluster-faults.js";
+import type { Micros } from "../../base/units/time.ts";
+import { quantile } from "../../engine/variates.ts";
+import { isNodeLocal } from "../../kube/api/provisioners.ts";
+import { hasOneLonghornReplica } from "../../kube/api/storage.ts";
+import { LABEL_HOSTNAME } from "../../kube/api/well-known.ts";
+import { repairerOfNode } from "../../kube/providers/detect.ts";
+import { classedClaimsOf } from "../../policies/framework/claim-classes.ts";
+import { VolumeTable } from "../../policies/framework/volumes.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Kubectl } from "../manual-actions/kubectl.ts";
+import type { Model } from "../model/model.ts";
+import { locationOfNode } from "../network/rules/locations.ts";
+import type { ClusterFaults } from "./cluster-faults.ts";
 
 /** The failure of one node. */
 export interface NodeFailure {

@@ -3,19 +3,19 @@
  * registered. While it is down in a centre, these calls fail there. Its return is not announced, so each caller finds
  * that out at its next attempt.
  */
-import { assert } from "../../base/assert.js";
-import { hasTrait } from "../../base/failures/failure-kinds.js";
-import type { ProviderFault } from "../../base/failures/fault-injector.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
-import type { ProviderCall } from "../../base/metrics/conditions.js";
-import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
-import { listText } from "../../base/words.js";
-import { SlotTable } from "../../engine/slots.js";
-import type { ClusterCore, Provider } from "../core.js";
-import { PROVIDER_RETRY_MAX_US, PROVISION_MAX_US } from "../model/fixed-timers.js";
-import type { Model } from "../model/model.js";
-import { centresOf } from "./failure-targets.js";
+import { assert } from "../../base/assert.ts";
+import { hasTrait } from "../../base/failures/failure-kinds.ts";
+import type { ProviderFault } from "../../base/failures/fault-injector.ts";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import type { ProviderCall } from "../../base/metrics/conditions.ts";
+import { MINUTE, type Micros, SECOND } from "../../base/units/time.ts";
+import type { Variate } from "../../base/units/variate.ts";
+import { listText } from "../../base/words.ts";
+import { SlotTable } from "../../engine/slots.ts";
+import type { ClusterCore, Provider } from "../core.ts";
+import { PROVIDER_RETRY_MAX_US, PROVISION_MAX_US } from "../model/fixed-timers.ts";
+import type { Model } from "../model/model.ts";
+import { centresOf } from "./failure-targets.ts";
 
 /** The assumed interval at which an instance group, an upgrade or an operator repeats a refused launch. */
 const RELAUNCH_US = MINUTE;

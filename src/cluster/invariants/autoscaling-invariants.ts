@@ -2,9 +2,9 @@
  * Invariants of load and autoscaling: every request is accounted for, and replica and node counts stay within
  * their limits.
  */
-import { assert } from "../../base/assert.js";
-import type { AutoscalerState, HorizontalController } from "../autoscaling/horizontal.js";
-import type { NodeGroups } from "../autoscaling/node-groups.js";
+import { assert } from "../../base/assert.ts";
+import type { AutoscalerState, HorizontalController } from "../autoscaling/horizontal.ts";
+import type { NodeGroups } from "../autoscaling/node-groups.ts";
 
 export interface CheckedAutoscaling {
   readonly horizontal?: HorizontalController | undefined;

@@ -1,14 +1,14 @@
 /** The parts of a cluster that the invariant checks read. */
-import type { Micros } from "../../base/units/time.js";
-import type { PodNetwork } from "../container-network/network-invariants.js";
-import type { Api, Network } from "../core.js";
-import type { EtcdMembers } from "../etcd/etcd.js";
-import type { LeaderElection } from "../leader-election/leader-election.js";
-import type { Model } from "../model/model.js";
-import type { PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import type { Traffic } from "../traffic/traffic.js";
-import type { CheckedAutoscaling } from "./autoscaling-invariants.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { PodNetwork } from "../container-network/network-invariants.ts";
+import type { Api, Network } from "../core.ts";
+import type { EtcdMembers } from "../etcd/etcd.ts";
+import type { LeaderElection } from "../leader-election/leader-election.ts";
+import type { Model } from "../model/model.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import type { Traffic } from "../traffic/traffic.ts";
+import type { CheckedAutoscaling } from "./autoscaling-invariants.ts";
 
 export interface CheckedCluster {
   readonly model: Model;

@@ -3,12 +3,12 @@
  * taints respect the eviction rate.
  */
 
-import { assert } from "../../base/assert.js";
-import { hasTrait } from "../../base/failures/failure-kinds.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { TAINT_NOT_READY, TAINT_UNREACHABLE } from "../../kube/api/well-known.js";
-import type { ApiChange } from "../store/writes.js";
-import type { CheckedCluster } from "./checked-cluster.js";
+import { assert } from "../../base/assert.ts";
+import { hasTrait } from "../../base/failures/failure-kinds.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { TAINT_NOT_READY, TAINT_UNREACHABLE } from "../../kube/api/well-known.ts";
+import type { ApiChange } from "../store/writes.ts";
+import type { CheckedCluster } from "./checked-cluster.ts";
 
 /** A write can still commit this long after the quorum is lost, because acknowledgements may be in flight. */
 const IN_FLIGHT_US = SECOND;

@@ -3,22 +3,22 @@
  * The checks are enabled in tests. A violation is a bug in Seatrial.
  */
 
-import { assert } from "../../base/assert.js";
-import type { Quantity } from "../../base/units/quantity.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { isProvidedByDevices } from "../../kube/api/devices.js";
-import { TAINT_NOT_READY, TAINT_UNREACHABLE } from "../../kube/api/well-known.js";
-import { podRequestsOf, type Requests } from "../../policies/framework/pod-requests.js";
-import { RaftInvariants } from "../../raft/checkers.js";
-import type { RaftNode } from "../../raft/node.js";
-import { checkPodNetwork } from "../container-network/network-invariants.js";
-import type { PodRecord } from "../store/records.js";
-import type { ApiChange } from "../store/writes.js";
-import { AutoscalingInvariants } from "./autoscaling-invariants.js";
-import type { CheckedCluster } from "./checked-cluster.js";
-import { ControlPlaneInvariants } from "./control-plane-invariants.js";
-import { PodInvariants, STALE_US } from "./pod-invariants.js";
-import { TrafficInvariants } from "./traffic-invariants.js";
+import { assert } from "../../base/assert.ts";
+import type { Quantity } from "../../base/units/quantity.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { isProvidedByDevices } from "../../kube/api/devices.ts";
+import { TAINT_NOT_READY, TAINT_UNREACHABLE } from "../../kube/api/well-known.ts";
+import { podRequestsOf, type Requests } from "../../policies/framework/pod-requests.ts";
+import { RaftInvariants } from "../../raft/checkers.ts";
+import type { RaftNode } from "../../raft/node.ts";
+import { checkPodNetwork } from "../container-network/network-invariants.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ApiChange } from "../store/writes.ts";
+import { AutoscalingInvariants } from "./autoscaling-invariants.ts";
+import type { CheckedCluster } from "./checked-cluster.ts";
+import { ControlPlaneInvariants } from "./control-plane-invariants.ts";
+import { PodInvariants, STALE_US } from "./pod-invariants.ts";
+import { TrafficInvariants } from "./traffic-invariants.ts";
 
 /**
  * When a node changes between not-ready and unreachable, the node lifecycle controller adds the new NoExecute

@@ -1,19 +1,19 @@
 /** Pod invariants: where pods may be bound, when they may be deleted, and when they may be reported Ready. */
 
-import { assert } from "../../base/assert.js";
-import { hasTrait } from "../../base/failures/failure-kinds.js";
-import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
-import { resolveIntOrPercent } from "../../kube/api/int-or-percent.js";
-import { isTerminal } from "../../kube/api/pods.js";
-import { compileLabelSelector } from "../../kube/api/selectors.js";
-import { isTolerated, type Taint, toleratesTaint } from "../../kube/api/tolerations.js";
-import { TAINT_OUT_OF_SERVICE } from "../../kube/api/well-known.js";
-import { isActive } from "../controllers/pods.js";
-import type { PodRecord } from "../store/records.js";
-import type { ApiChange } from "../store/writes.js";
-import { AttachableVolumes } from "../volumes/attachable.js";
-import type { CheckedCluster } from "./checked-cluster.js";
-import { hasRecentlyResumedProcess } from "./control-plane-invariants.js";
+import { assert } from "../../base/assert.ts";
+import { hasTrait } from "../../base/failures/failure-kinds.ts";
+import { MINUTE, type Micros, SECOND } from "../../base/units/time.ts";
+import { resolveIntOrPercent } from "../../kube/api/int-or-percent.ts";
+import { isTerminal } from "../../kube/api/pods.ts";
+import { compileLabelSelector } from "../../kube/api/selectors.ts";
+import { isTolerated, type Taint, toleratesTaint } from "../../kube/api/tolerations.ts";
+import { TAINT_OUT_OF_SERVICE } from "../../kube/api/well-known.ts";
+import { isActive } from "../controllers/pods.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ApiChange } from "../store/writes.ts";
+import { AttachableVolumes } from "../volumes/attachable.ts";
+import type { CheckedCluster } from "./checked-cluster.ts";
+import { hasRecentlyResumedProcess } from "./control-plane-invariants.ts";
 
 /**
  * How far a control-plane component's view of the cluster, or a request based on that view, may lag behind

@@ -4,9 +4,9 @@
  * Seatrial whatever the scenario, and the run gets a warning that says so.
  */
 
-import type { FailureRow, Replication } from "../../base/metrics/replication.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import type { Micros } from "../../base/units/time.js";
+import type { FailureRow, Replication } from "../../base/metrics/replication.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import type { Micros } from "../../base/units/time.ts";
 
 type Violations = Generator<string, void, undefined>;
 

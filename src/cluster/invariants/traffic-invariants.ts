@@ -1,7 +1,7 @@
 /** Invariants of user traffic, which hold for every kind of entry point. */
-import { assert } from "../../base/assert.js";
-import type { PodRecord } from "../store/records.js";
-import type { CheckedCluster } from "./checked-cluster.js";
+import { assert } from "../../base/assert.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { CheckedCluster } from "./checked-cluster.ts";
 
 /** The rounding error that is tolerated in sums of fractions. */
 const TOLERANCE = 1e-9;

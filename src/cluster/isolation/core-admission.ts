@@ -3,13 +3,13 @@
  * that cannot get them.
  */
 
-import { milliValue } from "../../base/units/quantity.js";
-import type { Container } from "../../kube/api/containers.js";
-import { sidecarsOf } from "../../kube/api/pods.js";
-import { exclusiveCores } from "../../kube/api/qos.js";
-import type { Model } from "../model/model.js";
-import type { PodRecord } from "../store/records.js";
-import { type Assignment, NodeCores, type TopologyPolicy } from "./rules/cores.js";
+import { milliValue } from "../../base/units/quantity.ts";
+import type { Container } from "../../kube/api/containers.ts";
+import { sidecarsOf } from "../../kube/api/pods.ts";
+import { exclusiveCores } from "../../kube/api/qos.ts";
+import type { Model } from "../model/model.ts";
+import type { PodRecord } from "../store/records.ts";
+import { type Assignment, NodeCores, type TopologyPolicy } from "./rules/cores.ts";
 
 export class CoreAdmission {
   readonly #model: Model;

@@ -3,17 +3,17 @@
  * a time. An eviction that a PodDisruptionBudget refuses is not retried until the next round.
  */
 
-import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import type { Labels } from "../../kube/api/metadata.js";
-import { isTerminal } from "../../kube/api/pods.js";
-import { LABEL_POD_TEMPLATE_HASH } from "../../kube/api/well-known.js";
-import { centreWithApi } from "../api-servers/api-access.js";
-import type { ApiClient, ClusterCore } from "../core.js";
-import type { DeschedulerModel } from "../model/model.js";
-import type { PodController, PodRecord } from "../store/records.js";
-import type { BoundPod, ReadyNode } from "./rules/descheduler/cluster-view.js";
-import { deschedule } from "./rules/descheduler/deschedule.js";
-import type { Evictions } from "./rules/descheduler/evictor.js";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.ts";
+import type { Labels } from "../../kube/api/metadata.ts";
+import { isTerminal } from "../../kube/api/pods.ts";
+import { LABEL_POD_TEMPLATE_HASH } from "../../kube/api/well-known.ts";
+import { centreWithApi } from "../api-servers/api-access.ts";
+import type { ApiClient, ClusterCore } from "../core.ts";
+import type { DeschedulerModel } from "../model/model.ts";
+import type { PodController, PodRecord } from "../store/records.ts";
+import type { BoundPod, ReadyNode } from "./rules/descheduler/cluster-view.ts";
+import { deschedule } from "./rules/descheduler/deschedule.ts";
+import type { Evictions } from "./rules/descheduler/evictor.ts";
 
 export class Descheduler {
   readonly #core: ClusterCore;

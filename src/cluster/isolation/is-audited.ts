@@ -1,6 +1,6 @@
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { podSpecOf } from "../../kube/rules/workload-kinds.js";
-import type { Model } from "../model/model.js";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { podSpecOf } from "../../kube/rules/workload-kinds.ts";
+import type { Model } from "../model/model.ts";
 
 /** Whether the model has anything for the audit of isolation to check. */
 export function isAudited({ isolation, objects }: Model): boolean {

@@ -4,25 +4,25 @@
  * not affect the simulation, and is created only if there is something to audit.
  */
 
-import type { FailureTarget } from "../../base/failures/targets.js";
-import type { BlastRadiusRow, IsolationRow, IsolationTables } from "../../base/metrics/isolation.js";
-import type { Measurement } from "../../base/metrics/metric-table.js";
-import { isTerminal, type PodTemplate } from "../../kube/api/pods.js";
-import { isSandbox } from "../../kube/api/runtime-classes.js";
-import type { ClusterCore } from "../core.js";
-import { nodesOf } from "../failures/failure-targets.js";
-import type { ClusterRecorder } from "../results/recorder.js";
-import type { PodRecord } from "../store/records.js";
-import type { ApiChange, ScalableKind } from "../store/writes.js";
-import type { CoreAdmission } from "./core-admission.js";
-import { isAudited } from "./is-audited.js";
-import { isolationMetrics } from "./isolation-metrics.js";
-import { Audit } from "./rules/audit/audit.js";
-import type { Check, PodKind } from "./rules/audit/check.js";
-import type { PodDistribution } from "./rules/audit/pod-distribution.js";
-import { DOMAINS } from "./rules/dimensions.js";
-import { PeakTracker, ViolationLog } from "./rules/violation-log.js";
-import { arrivingWorkload, workloadsOf } from "./rules/workloads.js";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import type { BlastRadiusRow, IsolationRow, IsolationTables } from "../../base/metrics/isolation.ts";
+import type { Measurement } from "../../base/metrics/metric-table.ts";
+import { isTerminal, type PodTemplate } from "../../kube/api/pods.ts";
+import { isSandbox } from "../../kube/api/runtime-classes.ts";
+import type { ClusterCore } from "../core.ts";
+import { nodesOf } from "../failures/failure-targets.ts";
+import type { ClusterRecorder } from "../results/recorder.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ApiChange, ScalableKind } from "../store/writes.ts";
+import type { CoreAdmission } from "./core-admission.ts";
+import { isAudited } from "./is-audited.ts";
+import { isolationMetrics } from "./isolation-metrics.ts";
+import { Audit } from "./rules/audit/audit.ts";
+import type { Check, PodKind } from "./rules/audit/check.ts";
+import type { PodDistribution } from "./rules/audit/pod-distribution.ts";
+import { DOMAINS } from "./rules/dimensions.ts";
+import { PeakTracker, ViolationLog } from "./rules/violation-log.ts";
+import { arrivingWorkload, workloadsOf } from "./rules/workloads.ts";
 
 /** The failure domain with the most pods of a workload, at one point in time. */
 interface FullestDomain {

@@ -2,10 +2,10 @@
  * Converts the result tables of the isolation audit into metrics that a scenario's objectives can refer to.
  */
 
-import type { IsolationTables } from "../../base/metrics/isolation.js";
-import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import { SECOND } from "../../base/units/time.js";
-import type { IsolationRule } from "./rules/rules.js";
+import type { IsolationTables } from "../../base/metrics/isolation.ts";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.ts";
+import { SECOND } from "../../base/units/time.ts";
+import type { IsolationRule } from "./rules/rules.ts";
 
 export function isolationMetrics(
   { rules, blastRadius, observedUs }: IsolationTables,

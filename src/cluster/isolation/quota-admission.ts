@@ -7,16 +7,16 @@
  * controller next recounts the namespace: periodically, or after one of its pods has ended.
  */
 
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { MINUTE, type Micros } from "../../base/units/time.js";
-import { IdSet } from "../../engine/id-set.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { isTerminal } from "../../kube/api/pods.js";
-import { type QuotaAnswer, Quotas } from "../../kube/rules/quotas.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { ClusterCore } from "../core.js";
-import type { PodRecord } from "../store/records.js";
-import type { ApiChange, NewPod } from "../store/writes.js";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import { MINUTE, type Micros } from "../../base/units/time.ts";
+import { IdSet } from "../../engine/id-set.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { isTerminal } from "../../kube/api/pods.ts";
+import { type QuotaAnswer, Quotas } from "../../kube/rules/quotas.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { ClusterCore } from "../core.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ApiChange, NewPod } from "../store/writes.ts";
 
 /** The default of kube-controller-manager's --resource-quota-sync-period. */
 const RECOUNT_US = 5 * MINUTE;

@@ -5,8 +5,8 @@
  * times in µs.
  */
 
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { Container, Probe } from "../../kube/api/containers.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { Container, Probe } from "../../kube/api/containers.ts";
 
 export interface ContainerStart {
   /**

@@ -4,15 +4,15 @@
  * wait in a queue. Simultaneous pulls share the node's bandwidth (shared-pulls.ts).
  */
 
-import { present } from "../../base/assert.js";
-import type { ImageWait } from "../../base/metrics/cause-kinds.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { listText } from "../../base/words.js";
-import { type Container, impliedPullText, pullsAlways } from "../../kube/api/containers.js";
-import type { ClusterCore } from "../core.js";
-import type { ImagePullModel } from "../model/kubelet.js";
-import type { PodRecord } from "../store/records.js";
-import { durationsOfPulls, worksOfPulls } from "./shared-pulls.js";
+import { present } from "../../base/assert.ts";
+import type { ImageWait } from "../../base/metrics/cause-kinds.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { listText } from "../../base/words.ts";
+import { type Container, impliedPullText, pullsAlways } from "../../kube/api/containers.ts";
+import type { ClusterCore } from "../core.ts";
+import type { ImagePullModel } from "../model/kubelet.ts";
+import type { PodRecord } from "../store/records.ts";
+import { durationsOfPulls, worksOfPulls } from "./shared-pulls.ts";
 
 /** The initial and maximum delay of ImagePullBackOff (MaxImageBackOff in kubelet.go). */
 const BACKOFF_FIRST_US = 10 * SECOND;

@@ -4,12 +4,12 @@
  * sidecar has started. The kubelet notices either event at its next PLEG relist.
  */
 
-import type { Micros } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
-import type { Container } from "../../kube/api/containers.js";
-import { isSidecar } from "../../kube/api/pods.js";
-import type { KubeletModel } from "../model/kubelet.js";
-import { containerProbeOutcome, startupProbeOutcome } from "./container-probes.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { Variate } from "../../base/units/variate.ts";
+import type { Container } from "../../kube/api/containers.ts";
+import { isSidecar } from "../../kube/api/pods.ts";
+import type { KubeletModel } from "../model/kubelet.ts";
+import { containerProbeOutcome, startupProbeOutcome } from "./container-probes.ts";
 
 export interface InitStep {
   /** When the next step begins, or when this step fails. */

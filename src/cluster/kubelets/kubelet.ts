@@ -4,20 +4,20 @@
  * that loses power loses all in-memory state.
  */
 
-import { assert, unreachable } from "../../base/assert.js";
-import type { Shortage } from "../../base/metrics/cause-facts.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { quantile } from "../../engine/variates.js";
-import { PodAddresses } from "../container-network/pod-addresses.js";
-import type { ApiClient, ClusterCore } from "../core.js";
-import type { NodeLeases } from "../nodes/leases.js";
-import type { PodRecord } from "../store/records.js";
-import type { ApiChange } from "../store/writes.js";
-import type { Shutdown } from "../traffic/endpoints.js";
-import type { AttachDetachController } from "../volumes/attach-detach.js";
-import type { Prober } from "./pod-startup.js";
-import type { ProbeFailure } from "./pod-worker.js";
-import { PodWorkers } from "./pod-workers.js";
+import { assert, unreachable } from "../../base/assert.ts";
+import type { Shortage } from "../../base/metrics/cause-facts.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { quantile } from "../../engine/variates.ts";
+import { PodAddresses } from "../container-network/pod-addresses.ts";
+import type { ApiClient, ClusterCore } from "../core.ts";
+import type { NodeLeases } from "../nodes/leases.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ApiChange } from "../store/writes.ts";
+import type { Shutdown } from "../traffic/endpoints.ts";
+import type { AttachDetachController } from "../volumes/attach-detach.ts";
+import type { Prober } from "./pod-startup.ts";
+import type { ProbeFailure } from "./pod-worker.ts";
+import { PodWorkers } from "./pod-workers.ts";
 
 /** The maximum delay before a failed registration is retried (kubelet_node_status.go). */
 const REGISTER_RETRY_US: Micros = 7 * SECOND;

@@ -8,16 +8,16 @@
  * fails (OutOfcpu, OutOfpods).
  */
 
-import { milliValue, wholeValue } from "../../base/units/quantity.js";
-import { IdSet } from "../../engine/id-set.js";
-import type { PodSpec } from "../../kube/api/pods.js";
-import type { HostPort } from "../../policies/framework/pod-info.js";
-import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
-import { UsedPorts } from "../../policies/framework/ports.js";
-import { isCountedResource } from "../../policies/framework/resources.js";
-import { hostPortsOf } from "../../policies/framework/shape.js";
-import type { Topology } from "../../topology/topology.js";
-import type { PodRecord } from "../store/records.js";
+import { milliValue, wholeValue } from "../../base/units/quantity.ts";
+import { IdSet } from "../../engine/id-set.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
+import type { HostPort } from "../../policies/framework/pod-info.ts";
+import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.ts";
+import { UsedPorts } from "../../policies/framework/ports.ts";
+import { isCountedResource } from "../../policies/framework/resources.ts";
+import { hostPortsOf } from "../../policies/framework/shape.ts";
+import type { Topology } from "../../topology/topology.ts";
+import type { PodRecord } from "../store/records.ts";
 
 interface PodDemand {
   /** `resource` is an index into the list of resource names. */

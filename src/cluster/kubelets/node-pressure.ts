@@ -4,14 +4,14 @@
  * shortage ends, so that an evicted pod's replacement does not return to the node immediately.
  */
 
-import type { Shortage } from "../../base/metrics/cause-facts.js";
-import { MINUTE, type Micros } from "../../base/units/time.js";
-import { isCriticalPod } from "../../kube/api/pods.js";
-import { qosClassOf } from "../../kube/api/qos.js";
-import { isTolerated } from "../../kube/api/tolerations.js";
-import type { ClusterCore } from "../core.js";
-import { MEMORY_PRESSURE_NO_SCHEDULE } from "../nodes/node-taints.js";
-import type { PodRecord } from "../store/records.js";
+import type { Shortage } from "../../base/metrics/cause-facts.ts";
+import { MINUTE, type Micros } from "../../base/units/time.ts";
+import { isCriticalPod } from "../../kube/api/pods.ts";
+import { qosClassOf } from "../../kube/api/qos.ts";
+import { isTolerated } from "../../kube/api/tolerations.ts";
+import type { ClusterCore } from "../core.ts";
+import { MEMORY_PRESSURE_NO_SCHEDULE } from "../nodes/node-taints.ts";
+import type { PodRecord } from "../store/records.ts";
 
 /** `evictionPressureTransitionPeriod` in KubeletConfiguration. */
 const TRANSITION_US: Micros = 5 * MINUTE;

@@ -1,9 +1,9 @@
 /** The components that a kubelet needs to run a pod. */
-import type { PodAddresses } from "../container-network/pod-addresses.js";
-import type { AttachDetachController } from "../volumes/attach-detach.js";
-import type { Images } from "./images.js";
-import type { NodeAdmission } from "./node-admission.js";
-import type { StatusManager } from "./status-manager.js";
+import type { PodAddresses } from "../container-network/pod-addresses.ts";
+import type { AttachDetachController } from "../volumes/attach-detach.ts";
+import type { Images } from "./images.ts";
+import type { NodeAdmission } from "./node-admission.ts";
+import type { StatusManager } from "./status-manager.ts";
 
 export interface PodDependencies {
   readonly statuses: StatusManager;

@@ -1,18 +1,18 @@
 /** Starts a pod's containers stage by stage, and updates the pod's status while they run. */
 
-import type { Micros } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
-import { PROXY_START_US } from "../../kube/api/meshes.js";
-import type { ClusterCore } from "../core.js";
-import { ReadinessGates } from "../entry-points/readiness-gates.js";
-import type { PodRecord } from "../store/records.js";
-import { type ProbeOutcome, podProbeOutcome } from "./container-probes.js";
-import { initStep } from "./init-steps.js";
-import type { PodDependencies } from "./pod-dependencies.js";
-import type { PodTermination } from "./pod-termination.js";
-import { backOff, isTerminatingOrEnded, type PodWorker, type ProbeFailure } from "./pod-worker.js";
-import { hasPortConflict } from "./port-conflict.js";
-import type { WorkerRegistry } from "./worker-registry.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { Variate } from "../../base/units/variate.ts";
+import { PROXY_START_US } from "../../kube/api/meshes.ts";
+import type { ClusterCore } from "../core.ts";
+import { ReadinessGates } from "../entry-points/readiness-gates.ts";
+import type { PodRecord } from "../store/records.ts";
+import { type ProbeOutcome, podProbeOutcome } from "./container-probes.ts";
+import { initStep } from "./init-steps.ts";
+import type { PodDependencies } from "./pod-dependencies.ts";
+import type { PodTermination } from "./pod-termination.ts";
+import { backOff, isTerminatingOrEnded, type PodWorker, type ProbeFailure } from "./pod-worker.ts";
+import { hasPortConflict } from "./port-conflict.ts";
+import type { WorkerRegistry } from "./worker-registry.ts";
 
 /** Runs the probes whose result depends on other pods. */
 export interface Prober {

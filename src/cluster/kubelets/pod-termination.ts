@@ -3,15 +3,15 @@
  * probe kills them, or when their pod is terminated.
  */
 
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { MESHES } from "../../kube/api/meshes.js";
-import { gracePeriodUs, sidecarsOf } from "../../kube/api/pods.js";
-import type { ClusterCore } from "../core.js";
-import type { PodRecord } from "../store/records.js";
-import type { PodDependencies } from "./pod-dependencies.js";
-import { backOff, type PodWorker, resetsBackoff } from "./pod-worker.js";
-import { containersTerminationUs, exceedsGracePeriod, sidecarsTerminationUs } from "./termination-time.js";
-import type { WorkerRegistry } from "./worker-registry.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { MESHES } from "../../kube/api/meshes.ts";
+import { gracePeriodUs, sidecarsOf } from "../../kube/api/pods.ts";
+import type { ClusterCore } from "../core.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { PodDependencies } from "./pod-dependencies.ts";
+import { backOff, type PodWorker, resetsBackoff } from "./pod-worker.ts";
+import { containersTerminationUs, exceedsGracePeriod, sidecarsTerminationUs } from "./termination-time.ts";
+import type { WorkerRegistry } from "./worker-registry.ts";
 
 export class PodTermination {
   readonly #core: ClusterCore;

@@ -4,12 +4,12 @@
  * A pod's regular containers crash together. They also start together, except for a mesh's proxy.
  */
 
-import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
-import { RESTART_MAX_US } from "../model/fixed-timers.js";
-import type { Observer } from "../observer.js";
-import type { PodRecord } from "../store/records.js";
-import type { ProbeOutcome } from "./container-probes.js";
-import type { PodStatus } from "./status-manager.js";
+import { MINUTE, type Micros, SECOND } from "../../base/units/time.ts";
+import { RESTART_MAX_US } from "../model/fixed-timers.ts";
+import type { Observer } from "../observer.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ProbeOutcome } from "./container-probes.ts";
+import type { PodStatus } from "./status-manager.ts";
 
 /**
  * CrashLoopBackOff: the initial delay, the maximum delay, and the run time that resets the back-off

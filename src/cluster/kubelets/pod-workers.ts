@@ -4,24 +4,24 @@
  * status that has been written to the API.
  */
 
-import type { Micros } from "../../base/units/time.js";
-import { TERMINATING } from "../../kube/api/pod-faults.js";
-import { isTerminal, type PodPhase } from "../../kube/api/pods.js";
-import { CRITICAL_PRIORITY } from "../../kube/api/well-known.js";
-import type { PodAddresses } from "../container-network/pod-addresses.js";
-import type { ApiClient, ClusterCore } from "../core.js";
-import type { PodRecord } from "../store/records.js";
-import type { Shutdown } from "../traffic/endpoints.js";
-import type { AttachDetachController } from "../volumes/attach-detach.js";
-import { Images } from "./images.js";
-import { NodeAdmission } from "./node-admission.js";
-import { NodePressure } from "./node-pressure.js";
-import type { PodDependencies } from "./pod-dependencies.js";
-import { PodStartup, type Prober } from "./pod-startup.js";
-import { PodTermination } from "./pod-termination.js";
-import { isTerminatingOrEnded, type PodWorker, type ProbeFailure } from "./pod-worker.js";
-import { StatusManager } from "./status-manager.js";
-import { type PodTimer, WorkerRegistry } from "./worker-registry.js";
+import type { Micros } from "../../base/units/time.ts";
+import { TERMINATING } from "../../kube/api/pod-faults.ts";
+import { isTerminal, type PodPhase } from "../../kube/api/pods.ts";
+import { CRITICAL_PRIORITY } from "../../kube/api/well-known.ts";
+import type { PodAddresses } from "../container-network/pod-addresses.ts";
+import type { ApiClient, ClusterCore } from "../core.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { Shutdown } from "../traffic/endpoints.ts";
+import type { AttachDetachController } from "../volumes/attach-detach.ts";
+import { Images } from "./images.ts";
+import { NodeAdmission } from "./node-admission.ts";
+import { NodePressure } from "./node-pressure.ts";
+import type { PodDependencies } from "./pod-dependencies.ts";
+import { PodStartup, type Prober } from "./pod-startup.ts";
+import { PodTermination } from "./pod-termination.ts";
+import { isTerminatingOrEnded, type PodWorker, type ProbeFailure } from "./pod-worker.ts";
+import { StatusManager } from "./status-manager.ts";
+import { type PodTimer, WorkerRegistry } from "./worker-registry.ts";
 
 /** The part of a pod's state that is stored on the node's disk and therefore survives a power loss. */
 interface PersistedPod {

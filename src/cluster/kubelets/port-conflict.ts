@@ -1,7 +1,7 @@
 /** Detects containers of one pod that use the same port. */
-import type { Container } from "../../kube/api/containers.js";
-import { sidecarsOf } from "../../kube/api/pods.js";
-import type { PodRecord } from "../store/records.js";
+import type { Container } from "../../kube/api/containers.ts";
+import { sidecarsOf } from "../../kube/api/pods.ts";
+import type { PodRecord } from "../store/records.ts";
 
 /**
  * Returns whether two of the pod's containers or sidecars declare the same port. They share the pod's IP

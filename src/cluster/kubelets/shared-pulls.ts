@@ -7,7 +7,7 @@
  * For example, a node carries one pull, and two start with 10s and 100s of work. The first ends after 20s, and the second
  * after 110s. If they ran one at a time, with the long one first, they would end after 110s and 100s.
  */
-import type { Micros } from "../../base/units/time.js";
+import type { Micros } from "../../base/units/time.ts";
 
 /** Returns the time until each pull ends, if no other one starts. Both lists are in ascending order. */
 export function durationsOfPulls(worksUs: readonly Micros[], pullsAtFullSpeed: number): Micros[] {

@@ -5,12 +5,12 @@
  * unreachable.
  */
 
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { IdMap } from "../../engine/id-map.js";
-import { isTerminal, type PodPhase } from "../../kube/api/pods.js";
-import type { ApiClient, ClusterCore } from "../core.js";
-import type { PodRecord } from "../store/records.js";
-import type { ApiWrite } from "../store/writes.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { IdMap } from "../../engine/id-map.ts";
+import { isTerminal, type PodPhase } from "../../kube/api/pods.ts";
+import type { ApiClient, ClusterCore } from "../core.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ApiWrite } from "../store/writes.ts";
 
 /** The status manager's syncPeriod. */
 const SYNC_PERIOD_US = 10 * SECOND;

@@ -5,9 +5,9 @@
  * (kuberuntime_termination_order.go). Times are in µs from the start of the pod's termination.
  */
 
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { Container } from "../../kube/api/containers.js";
-import { preStopSeconds } from "../../kube/api/pods.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { Container } from "../../kube/api/containers.ts";
+import { preStopSeconds } from "../../kube/api/pods.ts";
 
 /**
  * The minimum time that a container gets after its preStop hook, however long the hook took

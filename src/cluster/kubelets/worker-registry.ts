@@ -3,16 +3,16 @@
  * pod termination need: timers, random durations, and notifications when a pod starts or stops serving.
  */
 
-import type { Micros } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
-import { IdMap } from "../../engine/id-map.js";
-import type { CounterBasedStream } from "../../engine/random.js";
-import { sampleDelayUs } from "../../engine/variates.js";
-import type { ClusterCore } from "../core.js";
-import type { PodTimings } from "../model/kubelet.js";
-import type { PodRecord } from "../store/records.js";
-import { PodWorker } from "./pod-worker.js";
-import type { PodStatus } from "./status-manager.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { Variate } from "../../base/units/variate.ts";
+import { IdMap } from "../../engine/id-map.ts";
+import type { CounterBasedStream } from "../../engine/random.ts";
+import { sampleDelayUs } from "../../engine/variates.ts";
+import type { ClusterCore } from "../core.ts";
+import type { PodTimings } from "../model/kubelet.ts";
+import type { PodRecord } from "../store/records.ts";
+import { PodWorker } from "./pod-worker.ts";
+import type { PodStatus } from "./status-manager.ts";
 
 /**
  * Each of a pod's first 1024 container starts gets its own random numbers. After that, the numbers repeat.

@@ -1,9 +1,9 @@
 /** The two leader elections of the control plane. Each has its own kinds of event and its own settings. */
-import type { Reconfiguration } from "../component.js";
-import type { ControllerManager } from "../controllers/controller-manager.js";
-import type { ClusterCore } from "../core.js";
-import type { Scheduler } from "../scheduler/scheduler.js";
-import { LeaderElection } from "./leader-election.js";
+import type { Reconfiguration } from "../component.ts";
+import type { ControllerManager } from "../controllers/controller-manager.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Scheduler } from "../scheduler/scheduler.ts";
+import { LeaderElection } from "./leader-election.ts";
 
 export class ControllerManagerElection extends LeaderElection {
   readonly #manager: ControllerManager;

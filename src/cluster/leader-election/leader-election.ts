@@ -15,15 +15,15 @@
  * and CronJob controllers. A scheduler in that situation schedules nothing.
  */
 
-import { fail } from "../../base/assert.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { IdleTimer } from "../../engine/idle-timers.js";
-import type { ClusterCore } from "../core.js";
-import type { EventName } from "../events.js";
-import type { LeaderElectionModel } from "../model/control-plane.js";
-import { locationName } from "../network/rules/locations.js";
-import type { LeaderOf } from "../observer.js";
-import type { EtcdLoss } from "../results/etcd-losses.js";
+import { fail } from "../../base/assert.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { IdleTimer } from "../../engine/idle-timers.ts";
+import type { ClusterCore } from "../core.ts";
+import type { EventName } from "../events.ts";
+import type { LeaderElectionModel } from "../model/control-plane.ts";
+import { locationName } from "../network/rules/locations.ts";
+import type { LeaderOf } from "../observer.ts";
+import type { EtcdLoss } from "../results/etcd-losses.ts";
 
 /** client-go's JitterFactor, which spreads out the candidates' polls. */
 const JITTER_FACTOR = 1.2;

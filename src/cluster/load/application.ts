@@ -2,10 +2,10 @@
  * Finds the part of a pod that handles its requests. A scenario gives the CPU and memory use of a whole pod, but
  * limits and probes belong to containers.
  */
-import type { Container, Probe } from "../../kube/api/containers.js";
-import type { PodTemplate } from "../../kube/api/pods.js";
-import type { Model } from "../model/model.js";
-import type { PodRecord } from "../store/records.js";
+import type { Container, Probe } from "../../kube/api/containers.ts";
+import type { PodTemplate } from "../../kube/api/pods.ts";
+import type { Model } from "../model/model.ts";
+import type { PodRecord } from "../store/records.ts";
 
 export interface Application {
   /** The container that declares a target port of the pod's Services, or else the first one. */

@@ -1,7 +1,7 @@
 /** Finds how busy the pods that get requests become, which says how much more the survivors of a failure could carry. */
-import type { BusyWorkload } from "../../base/metrics/replication.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { PodLoad } from "./load-pods.js";
+import type { BusyWorkload } from "../../base/metrics/replication.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { PodLoad } from "./load-pods.ts";
 
 /** A level counts only if two samples this far apart have it, so that a burst of retries does not. */
 const SAMPLE_INTERVAL_US = 15 * SECOND;

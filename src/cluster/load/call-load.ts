@@ -3,10 +3,10 @@
  * CoreDNS in the same step. Callers are therefore served before their callees. In a cycle that is impossible for
  * one of the calls, whose requests then arrive one step later.
  */
-import type { ClusterCore } from "../core.js";
-import type { Discovery } from "../discovery/discovery.js";
-import { CALLERS, type PodLoad, type PodLoads } from "./load-pods.js";
-import type { CallsResult, ResponseOutcomes } from "./response-outcomes.js";
+import type { ClusterCore } from "../core.ts";
+import type { Discovery } from "../discovery/discovery.ts";
+import { CALLERS, type PodLoad, type PodLoads } from "./load-pods.ts";
+import type { CallsResult, ResponseOutcomes } from "./response-outcomes.ts";
 
 export class CallLoad {
   readonly #core: ClusterCore;

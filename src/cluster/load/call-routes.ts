@@ -1,13 +1,13 @@
 /** Determines which pods the calls and DNS lookups of a pod go to, as the endpoints and the network are now. */
 
-import type { Commit } from "../applications/commit.js";
-import type { ClusterCore } from "../core.js";
-import type { Call, Discovery } from "../discovery/discovery.js";
-import type { Hop } from "../network/hops.js";
-import type { Transport } from "../network/rules/transport.js";
-import type { PodRecord } from "../store/records.js";
-import type { RequestOutcomes } from "../traffic/request-outcomes.js";
-import { fractionAt, internalClient, isSilent, KEEP_ALIVE, NO_RETRY } from "../traffic/request-path.js";
+import type { Commit } from "../applications/commit.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Call, Discovery } from "../discovery/discovery.ts";
+import type { Hop } from "../network/hops.ts";
+import type { Transport } from "../network/rules/transport.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { RequestOutcomes } from "../traffic/request-outcomes.ts";
+import { fractionAt, internalClient, isSilent, KEEP_ALIVE, NO_RETRY } from "../traffic/request-path.ts";
 
 /**
  * Where the requests to a Service end up. The fractions of `pods`, `refused` and `silent` sum to 1, or to 0 if the

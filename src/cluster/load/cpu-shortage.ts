@@ -3,21 +3,21 @@
  * because an overloaded caller passes on only a part of it.
  */
 
-import type { CpuShortage } from "../../base/metrics/cause-facts.js";
-import type { Cause } from "../../base/metrics/causes.js";
-import { sumOf } from "../../base/units/lists.js";
-import { milliValue } from "../../base/units/quantity.js";
-import { SECOND } from "../../base/units/time.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { ClusterCore } from "../core.js";
-import { cpuLimitOf } from "../model/pod-resources.js";
-import { type RequestRate, requestRates } from "../model/request-rates.js";
-import { scalableWorkloads } from "../requests/workload-replicas.js";
-import type { PodRecord } from "../store/records.js";
-import type { PodLoads } from "./load-pods.js";
-import { coresUsed } from "./rules/cost.js";
-import { demandAt } from "./rules/demand.js";
-import type { ServiceLoad } from "./service-load.js";
+import type { CpuShortage } from "../../base/metrics/cause-facts.ts";
+import type { Cause } from "../../base/metrics/causes.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import { milliValue } from "../../base/units/quantity.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { ClusterCore } from "../core.ts";
+import { cpuLimitOf } from "../model/pod-resources.ts";
+import { type RequestRate, requestRates } from "../model/request-rates.ts";
+import { scalableWorkloads } from "../requests/workload-replicas.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { PodLoads } from "./load-pods.ts";
+import { coresUsed } from "./rules/cost.ts";
+import { demandAt } from "./rules/demand.ts";
+import type { ServiceLoad } from "./service-load.ts";
 
 /** The figures are calculated again after this time. */
 const REFRESH_US = 10 * SECOND;

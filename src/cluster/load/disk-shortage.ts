@@ -7,21 +7,21 @@
  * writes starts on it.
  */
 
-import { present } from "../../base/assert.js";
-import type { Shortage } from "../../base/metrics/cause-facts.js";
-import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { isCriticalPod } from "../../kube/api/pods.js";
-import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
-import type { ClusterCore } from "../core.js";
-import type { Kubelets } from "../kubelets/kubelet.js";
-import type { Instances } from "../nodes/instances.js";
-import type { PodRecord } from "../store/records.js";
-import { Evictions, MONITORING_US, type PodUsage } from "./evictions.js";
-import { NodeDisk } from "./node-disk.js";
-import type { DiskModel } from "./rules/disk-model.js";
-import { holderOf } from "./rules/eviction.js";
-import { diskHolder, diskOf, type Written } from "./rules/node-disk.js";
+import { present } from "../../base/assert.ts";
+import type { Shortage } from "../../base/metrics/cause-facts.ts";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { isCriticalPod } from "../../kube/api/pods.ts";
+import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Kubelets } from "../kubelets/kubelet.ts";
+import type { Instances } from "../nodes/instances.ts";
+import type { PodRecord } from "../store/records.ts";
+import { Evictions, MONITORING_US, type PodUsage } from "./evictions.ts";
+import { NodeDisk } from "./node-disk.ts";
+import type { DiskModel } from "./rules/disk-model.ts";
+import { holderOf } from "./rules/eviction.ts";
+import { diskHolder, diskOf, type Written } from "./rules/node-disk.ts";
 
 const RESOURCE = "ephemeral-storage";
 /** After an eviction, the next pass starts when the pod is cleaned up, which is polled this often (podCleanupPollFreq). */

@@ -1,11 +1,11 @@
 /** The part of the kubelet's eviction manager that memory and disk space share: it ends pods, and reports why. */
-import type { Shortage } from "../../base/metrics/cause-facts.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import type { Kubelets } from "../kubelets/kubelet.js";
-import { EVICTION_CAUSES } from "../kubelets/node-pressure.js";
-import type { PodRecord } from "../store/records.js";
-import { evictionOrder, type ResourceUser } from "./rules/eviction.js";
+import type { Shortage } from "../../base/metrics/cause-facts.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Kubelets } from "../kubelets/kubelet.ts";
+import { EVICTION_CAUSES } from "../kubelets/node-pressure.ts";
+import type { PodRecord } from "../store/records.ts";
+import { evictionOrder, type ResourceUser } from "./rules/eviction.ts";
 
 /** The eviction manager's polling interval (pkg/kubelet, evictionMonitoringPeriod). */
 export const MONITORING_US: Micros = 10 * SECOND;

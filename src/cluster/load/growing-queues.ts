@@ -5,12 +5,12 @@
  * The requests beyond the capacity therefore count as failed when they arrive. This applies at once during an outage,
  * and otherwise when the queue has grown for longer than a burst. It changes only the counts, and not the queues.
  */
-import type { Micros } from "../../base/units/time.js";
-import type { MetricsModel } from "../model/model.js";
-import type { PodRecord } from "../store/records.js";
-import { CALLERS, type PodLoad, type PodLoads } from "./load-pods.js";
-import type { CallsResult, ResponseOutcomes } from "./response-outcomes.js";
-import type { AttemptTotals } from "./rules/attempts.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { MetricsModel } from "../model/model.ts";
+import type { PodRecord } from "../store/records.ts";
+import { CALLERS, type PodLoad, type PodLoads } from "./load-pods.ts";
+import type { CallsResult, ResponseOutcomes } from "./response-outcomes.ts";
+import type { AttemptTotals } from "./rules/attempts.ts";
 
 export interface Growth {
   /** The fraction of the requests that pass a growing queue, and the fraction that exceeds its capacity. */

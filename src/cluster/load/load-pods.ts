@@ -1,16 +1,16 @@
 /** Tracks each pod's request queue, and the throughput that the pod's CPU limit and its node allow. */
 
-import { sumOf } from "../../base/units/lists.js";
-import { milliValue } from "../../base/units/quantity.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { Commit } from "../applications/commit.js";
-import type { Model } from "../model/model.js";
-import { cpuLimitOf, cpuRequestOf, runningRequestCores, UNLIMITED_CORES } from "../model/pod-resources.js";
-import type { PodRecord } from "../store/records.js";
-import { capacityOf, coresUsed, type RequestCost } from "./rules/cost.js";
-import { coresPerWeight, weightOf } from "./rules/cpu-shares.js";
-import { QueueCurve, type QueueState } from "./rules/queue.js";
-import type { Responses } from "./rules/responses.js";
+import { sumOf } from "../../base/units/lists.ts";
+import { milliValue } from "../../base/units/quantity.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { Commit } from "../applications/commit.ts";
+import type { Model } from "../model/model.ts";
+import { cpuLimitOf, cpuRequestOf, runningRequestCores, UNLIMITED_CORES } from "../model/pod-resources.ts";
+import type { PodRecord } from "../store/records.ts";
+import { capacityOf, coresUsed, type RequestCost } from "./rules/cost.ts";
+import { coresPerWeight, weightOf } from "./rules/cpu-shares.ts";
+import { QueueCurve, type QueueState } from "./rules/queue.ts";
+import type { Responses } from "./rules/responses.ts";
 
 /** Stands for calls from other pods where the index of a group of users is expected. */
 export const CALLERS = -1;

@@ -4,18 +4,18 @@
  * increases the load on the rest. Probes during container start-up are handled by the kubelet model.
  */
 
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { Container } from "../../kube/api/containers.js";
-import type { ClusterCore } from "../core.js";
-import type { StartedPods } from "../discovery/discovery.js";
-import { failureProbability } from "../network/rules/outcome.js";
-import type { PodRecord } from "../store/records.js";
-import { type Application, applicationOf } from "./application.js";
-import type { Load } from "./load.js";
-import type { PodLoad } from "./load-pods.js";
-import { afterProbe, HEALTHY, type ProbeRule, type ProbeState, ruleOf } from "./rules/probes.js";
-import { responseTime } from "./rules/queue.js";
-import { queueOutcome } from "./rules/queue-outcome.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { Container } from "../../kube/api/containers.ts";
+import type { ClusterCore } from "../core.ts";
+import type { StartedPods } from "../discovery/discovery.ts";
+import { failureProbability } from "../network/rules/outcome.ts";
+import type { PodRecord } from "../store/records.ts";
+import { type Application, applicationOf } from "./application.ts";
+import type { Load } from "./load.ts";
+import type { PodLoad } from "./load-pods.ts";
+import { afterProbe, HEALTHY, type ProbeRule, type ProbeState, ruleOf } from "./rules/probes.ts";
+import { responseTime } from "./rules/queue.ts";
+import { queueOutcome } from "./rules/queue-outcome.ts";
 
 /** The kubelet's reactions to probe results. */
 export interface ProbedPods extends StartedPods {

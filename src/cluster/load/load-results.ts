@@ -1,14 +1,14 @@
 /** Records the load results: time series, and metrics for the period after the warm-up. */
 
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { type Measurement, type MetricName, measurement } from "../../base/metrics/metric-table.js";
-import type { SeriesTable } from "../../base/metrics/replication.js";
-import { SeriesRecorder } from "../../base/metrics/series.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { Model } from "../model/model.js";
-import { Busiest } from "./busiest.js";
-import type { Load } from "./load.js";
-import type { LoadProbes } from "./load-probes.js";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import { type Measurement, type MetricName, measurement } from "../../base/metrics/metric-table.ts";
+import type { SeriesTable } from "../../base/metrics/replication.ts";
+import { SeriesRecorder } from "../../base/metrics/series.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { Model } from "../model/model.ts";
+import { Busiest } from "./busiest.ts";
+import type { Load } from "./load.ts";
+import type { LoadProbes } from "./load-probes.ts";
 
 /** The columns of timeseries.csv for each Service, named `<column>/<namespace>/<name>`. */
 const COLUMNS = ["offered", "answered", "capacity", "responseTime"] as const;

@@ -5,27 +5,27 @@
  * simulate a step does not depend on the request rate. whole-path.ts adds the network and calls to other Services.
  */
 
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import type { Call } from "../discovery/discovery.js";
-import type { RunOptions } from "../model/model.js";
-import type { WorstQueue } from "../requests/overload-diagnosis.js";
-import type { PodRecord } from "../store/records.js";
-import type { ServingPods } from "../traffic/endpoints.js";
-import type { SuccessRateListener, Traffic } from "../traffic/traffic.js";
-import { CpuShortages } from "./cpu-shortage.js";
-import { type Growth, isGrowing } from "./growing-queues.js";
-import { CALLERS, type PodLoad, PodLoads, type ServiceRequests } from "./load-pods.js";
-import { demandAt } from "./rules/demand.js";
-import type { LoadModel } from "./rules/model.js";
-import type { QueueState } from "./rules/queue.js";
-import { Responses } from "./rules/responses.js";
-import { newServiceLoad, type ServiceLoad, waitingRequests } from "./service-load.js";
-import { SlowResponses } from "./slow-responses.js";
-import { SteadyLoad } from "./steady-load.js";
-import { ATTEMPTS_MIN } from "./step-outcomes.js";
-import { UserRequests } from "./user-requests.js";
-import { WholePath } from "./whole-path.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Call } from "../discovery/discovery.ts";
+import type { RunOptions } from "../model/model.ts";
+import type { WorstQueue } from "../requests/overload-diagnosis.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ServingPods } from "../traffic/endpoints.ts";
+import type { SuccessRateListener, Traffic } from "../traffic/traffic.ts";
+import { CpuShortages } from "./cpu-shortage.ts";
+import { type Growth, isGrowing } from "./growing-queues.ts";
+import { CALLERS, type PodLoad, PodLoads, type ServiceRequests } from "./load-pods.ts";
+import { demandAt } from "./rules/demand.ts";
+import type { LoadModel } from "./rules/model.ts";
+import type { QueueState } from "./rules/queue.ts";
+import { Responses } from "./rules/responses.ts";
+import { newServiceLoad, type ServiceLoad, waitingRequests } from "./service-load.ts";
+import { SlowResponses } from "./slow-responses.ts";
+import { SteadyLoad } from "./steady-load.ts";
+import { ATTEMPTS_MIN } from "./step-outcomes.ts";
+import { UserRequests } from "./user-requests.ts";
+import { WholePath } from "./whole-path.ts";
 
 /** The parts of the traffic model that determine where users enter and how failed requests are retried. */
 export type LoadRouting = Pick<

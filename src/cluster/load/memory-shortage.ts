@@ -9,19 +9,19 @@
  * skipped, until a container starts or stops.
  */
 
-import type { Shortage } from "../../base/metrics/cause-facts.js";
-import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import { wholeValue } from "../../base/units/quantity.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { isCriticalPod } from "../../kube/api/pods.js";
-import { qosClassOf } from "../../kube/api/qos.js";
-import type { ClusterCore } from "../core.js";
-import type { Kubelets } from "../kubelets/kubelet.js";
-import { memoryLimitOf, memoryRequestOf, memoryUsageOf } from "../model/pod-resources.js";
-import { Evictions, MONITORING_US, type PodUsage } from "./evictions.js";
-import type { LoadUsage } from "./load.js";
-import { holderOf, largestHolder } from "./rules/eviction.js";
-import { EVICTION_HARD_BYTES, type MemoryUser, oomVictim } from "./rules/node-memory.js";
+import type { Shortage } from "../../base/metrics/cause-facts.ts";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.ts";
+import { wholeValue } from "../../base/units/quantity.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { isCriticalPod } from "../../kube/api/pods.ts";
+import { qosClassOf } from "../../kube/api/qos.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Kubelets } from "../kubelets/kubelet.ts";
+import { memoryLimitOf, memoryRequestOf, memoryUsageOf } from "../model/pod-resources.ts";
+import { Evictions, MONITORING_US, type PodUsage } from "./evictions.ts";
+import type { LoadUsage } from "./load.ts";
+import { holderOf, largestHolder } from "./rules/eviction.ts";
+import { EVICTION_HARD_BYTES, type MemoryUser, oomVictim } from "./rules/node-memory.ts";
 
 interface User extends MemoryUser, PodUsage {
   readonly growthBytesPerSecond: number;

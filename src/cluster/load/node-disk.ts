@@ -1,11 +1,11 @@
 /** The data on the disk of one machine. It survives a reboot. */
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { amountsOf } from "../../kube/rules/limit-ranges.js";
-import type { ClusterCore } from "../core.js";
-import type { PodRecord } from "../store/records.js";
-import { applicationOf } from "./application.js";
-import type { DiskWrite, DiskWriter } from "./rules/disk-model.js";
-import { type Disk, type StorageLimit, storageLimitsOf, type Written, writtenBy } from "./rules/node-disk.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { amountsOf } from "../../kube/rules/limit-ranges.ts";
+import type { ClusterCore } from "../core.ts";
+import type { PodRecord } from "../store/records.ts";
+import { applicationOf } from "./application.ts";
+import type { DiskWrite, DiskWriter } from "./rules/disk-model.ts";
+import { type Disk, type StorageLimit, storageLimitsOf, type Written, writtenBy } from "./rules/node-disk.ts";
 
 interface WritingPod extends DiskWriter {
   readonly limits: readonly StorageLimit[];

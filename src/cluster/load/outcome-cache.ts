@@ -2,14 +2,14 @@
  * Like `sequence` and `oneOf`, but the same parts give the same object. When one queue changes, only the calls that lead
  * to it are then convolved again.
  */
-import { everyPair } from "../../base/units/lists.js";
+import { everyPair } from "../../base/units/lists.ts";
 import {
   INSTANT,
   type OutcomeTimes,
   oneOf,
   sequence,
   type WeightedOutcome,
-} from "../network/rules/outcome.js";
+} from "../network/rules/outcome.ts";
 
 interface Mixture {
   readonly parts: readonly WeightedOutcome[];

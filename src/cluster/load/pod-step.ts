@@ -1,10 +1,10 @@
 /** Advances the queue of one pod by one load step, and records what became of the requests of each Service. */
 
-import { SECOND } from "../../base/units/time.js";
-import { meanDurationUs } from "../network/rules/outcome.js";
-import type { PodLoad, PodLoads } from "./load-pods.js";
-import type { CallsResult } from "./response-outcomes.js";
-import { capacityOf, coresUsed } from "./rules/cost.js";
+import { SECOND } from "../../base/units/time.ts";
+import { meanDurationUs } from "../network/rules/outcome.ts";
+import type { PodLoad, PodLoads } from "./load-pods.ts";
+import type { CallsResult } from "./response-outcomes.ts";
+import { capacityOf, coresUsed } from "./rules/cost.ts";
 
 /** A queue that shrinks below this ratio of its length in one step is working off a backlog. */
 const DRAINING_RATIO = 0.9999;

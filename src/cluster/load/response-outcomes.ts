@@ -3,13 +3,13 @@
  * in turn. The results depend only on the call routes and on the queues as they were last observed, so they are
  * kept until either changes.
  */
-import { sumOf } from "../../base/units/lists.js";
-import { SECOND } from "../../base/units/time.js";
-import type { Commit } from "../applications/commit.js";
-import type { ClusterCore } from "../core.js";
-import type { Call } from "../discovery/discovery.js";
-import { kindsOf, meanTimes } from "../discovery/rules/call-mix.js";
-import { deferredExponential, exponential } from "../network/rules/durations.js";
+import { sumOf } from "../../base/units/lists.ts";
+import { SECOND } from "../../base/units/time.ts";
+import type { Commit } from "../applications/commit.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Call } from "../discovery/discovery.ts";
+import { kindsOf, meanTimes } from "../discovery/rules/call-mix.ts";
+import { deferredExponential, exponential } from "../network/rules/durations.ts";
 import {
   failureAfter,
   failureProbability,
@@ -27,14 +27,14 @@ import {
   type WeightedOutcome,
   withRetries,
   withTimeout,
-} from "../network/rules/outcome.js";
-import type { PodRecord } from "../store/records.js";
-import type { Caller, CallRoute, CallRoutes, Connections, Destinations } from "./call-routes.js";
-import type { PodLoad } from "./load-pods.js";
-import { OutcomeCache } from "./outcome-cache.js";
-import type { RequestCost } from "./rules/cost.js";
-import type { QueueState } from "./rules/queue.js";
-import { isSimilarState, queueOutcome } from "./rules/queue-outcome.js";
+} from "../network/rules/outcome.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { Caller, CallRoute, CallRoutes, Connections, Destinations } from "./call-routes.ts";
+import type { PodLoad } from "./load-pods.ts";
+import { OutcomeCache } from "./outcome-cache.ts";
+import type { RequestCost } from "./rules/cost.ts";
+import type { QueueState } from "./rules/queue.ts";
+import { isSimilarState, queueOutcome } from "./rules/queue-outcome.ts";
 
 /** The defaults of resolv.conf are `timeout:5` and `attempts:2`. */
 export const RESOLVER_TIMEOUT_US = 5 * SECOND;

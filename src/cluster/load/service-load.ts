@@ -1,17 +1,17 @@
 /** The load state of a Service that has users: its settings, and the results of the last step. */
 
-import type { ClusterCore } from "../core.js";
-import type { TrafficModel } from "../model/network.js";
-import type { Requests } from "../requests/requests.js";
-import { ExcessRequests } from "./growing-queues.js";
-import type { PodLoads } from "./load-pods.js";
-import { Attempts } from "./rules/attempts.js";
-import type { RatePattern } from "./rules/demand.js";
-import { ResponseTimes } from "./rules/histogram.js";
-import { DEFAULT_USERS, type UsersModel } from "./rules/model.js";
-import type { Responses } from "./rules/responses.js";
-import { StepOutcomes, UNTIMED_WAIT_US } from "./step-outcomes.js";
-import { UserDelays } from "./user-delays.js";
+import type { ClusterCore } from "../core.ts";
+import type { TrafficModel } from "../model/network.ts";
+import type { Requests } from "../requests/requests.ts";
+import { ExcessRequests } from "./growing-queues.ts";
+import type { PodLoads } from "./load-pods.ts";
+import { Attempts } from "./rules/attempts.ts";
+import type { RatePattern } from "./rules/demand.ts";
+import { ResponseTimes } from "./rules/histogram.ts";
+import { DEFAULT_USERS, type UsersModel } from "./rules/model.ts";
+import type { Responses } from "./rules/responses.ts";
+import { StepOutcomes, UNTIMED_WAIT_US } from "./step-outcomes.ts";
+import { UserDelays } from "./user-delays.ts";
 
 export interface ServiceLoad {
   readonly service: number;

@@ -2,15 +2,15 @@
  * Explains why a callee is slow, for the note of the cause `slowDependency`. The reason is the part of the call that
  * takes longest on average. If that is a call which the callee makes itself, the explanation follows that call.
  */
-import { formatDuration, type Micros, SECOND } from "../../base/units/time.js";
-import type { Commit } from "../applications/commit.js";
-import type { ClusterCore } from "../core.js";
-import { meanDurationUs, SILENCE_US } from "../network/rules/outcome.js";
-import type { WorstQueue } from "../requests/overload-diagnosis.js";
-import type { PodRecord } from "../store/records.js";
-import type { PodLoad, PodLoads } from "./load-pods.js";
-import { commitOutcome, RESOLVER_TIMEOUT_US, type ResponseOutcomes, type Sent } from "./response-outcomes.js";
-import { RETRIED_MIN_RATIO } from "./step-outcomes.js";
+import { formatDuration, type Micros, SECOND } from "../../base/units/time.ts";
+import type { Commit } from "../applications/commit.ts";
+import type { ClusterCore } from "../core.ts";
+import { meanDurationUs, SILENCE_US } from "../network/rules/outcome.ts";
+import type { WorstQueue } from "../requests/overload-diagnosis.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { PodLoad, PodLoads } from "./load-pods.ts";
+import { commitOutcome, RESOLVER_TIMEOUT_US, type ResponseOutcomes, type Sent } from "./response-outcomes.ts";
+import { RETRIED_MIN_RATIO } from "./step-outcomes.ts";
 
 /** An episode of waiting ends after a pause of this length, like a row of causes.csv. */
 const PAUSE_MAX_US = 10 * SECOND;

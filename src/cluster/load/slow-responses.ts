@@ -5,20 +5,20 @@
  * if it is the longest part, and an idle pod would miss the objective too. Otherwise the blame goes to the longer of its
  * queue and its calls. A call is followed to the callee, and a queue to whatever limits the pod's throughput.
  */
-import type { LatencyBound, Slowness } from "../../base/metrics/state-facts.js";
-import { milliValue } from "../../base/units/quantity.js";
-import type { Commit } from "../applications/commit.js";
-import type { ClusterCore } from "../core.js";
-import { UNLIMITED_CORES } from "../model/pod-resources.js";
-import { meanDurationUs } from "../network/rules/outcome.js";
-import { commitFacts } from "../requests/commit-facts.js";
-import { WatchedBound } from "../results/missed-bounds.js";
-import type { PodRecord } from "../store/records.js";
-import type { PodLoad, PodLoads } from "./load-pods.js";
-import { capacityOf, type RequestCost } from "./rules/cost.js";
-import { fractionAbove, type ResponseDistribution } from "./rules/histogram.js";
-import { responseTime } from "./rules/queue.js";
-import type { SlowCallees } from "./slow-callees.js";
+import type { LatencyBound, Slowness } from "../../base/metrics/state-facts.ts";
+import { milliValue } from "../../base/units/quantity.ts";
+import type { Commit } from "../applications/commit.ts";
+import type { ClusterCore } from "../core.ts";
+import { UNLIMITED_CORES } from "../model/pod-resources.ts";
+import { meanDurationUs } from "../network/rules/outcome.ts";
+import { commitFacts } from "../requests/commit-facts.ts";
+import { WatchedBound } from "../results/missed-bounds.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { PodLoad, PodLoads } from "./load-pods.ts";
+import { capacityOf, type RequestCost } from "./rules/cost.ts";
+import { fractionAbove, type ResponseDistribution } from "./rules/histogram.ts";
+import { responseTime } from "./rules/queue.ts";
+import type { SlowCallees } from "./slow-callees.ts";
 
 /** The fraction of requests that may exceed the bound. The other metrics are means. */
 const ALLOWED_FRACTIONS: Readonly<Record<string, number>> = { responseTimeP95: 0.05, responseTimeP99: 0.01 };

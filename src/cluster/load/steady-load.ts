@@ -2,9 +2,9 @@
  * Decides when a load step may be repeated instead of computed. A step is a function of the queues, the demand and the
  * request paths. Once it leaves the queues as they were, every further step is the same until one of the others changes.
  */
-import { everyPair } from "../../base/units/lists.js";
-import type { PodLoads } from "./load-pods.js";
-import { type ServiceLoad, waitingRequests } from "./service-load.js";
+import { everyPair } from "../../base/units/lists.ts";
+import type { PodLoads } from "./load-pods.ts";
+import { type ServiceLoad, waitingRequests } from "./service-load.ts";
 
 /** The queues converge geometrically, and have arrived once a step changes them by less than this fraction. */
 const CHANGE_MAX = 1e-11;

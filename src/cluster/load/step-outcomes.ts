@@ -1,16 +1,16 @@
 /** Collects why the attempts of one Service failed in a load step, and reports the step to the request counts. */
-import type { Cause } from "../../base/metrics/causes.js";
-import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
-import type { Commit } from "../applications/commit.js";
-import type { ClusterCore } from "../core.js";
-import { Blame } from "../requests/blame.js";
-import { whyCommitFails } from "../requests/commit-causes.js";
-import { type WorstQueue, whyOverloaded } from "../requests/overload-diagnosis.js";
-import type { Requests } from "../requests/requests.js";
-import type { PodRecord } from "../store/records.js";
-import type { FlowSpan } from "../traffic/flows.js";
-import type { PodLoads } from "./load-pods.js";
-import type { AttemptTotals } from "./rules/attempts.js";
+import type { Cause } from "../../base/metrics/causes.ts";
+import { MINUTE, type Micros, SECOND } from "../../base/units/time.ts";
+import type { Commit } from "../applications/commit.ts";
+import type { ClusterCore } from "../core.ts";
+import { Blame } from "../requests/blame.ts";
+import { whyCommitFails } from "../requests/commit-causes.ts";
+import { type WorstQueue, whyOverloaded } from "../requests/overload-diagnosis.ts";
+import type { Requests } from "../requests/requests.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { FlowSpan } from "../traffic/flows.ts";
+import type { PodLoads } from "./load-pods.ts";
+import type { AttemptTotals } from "./rules/attempts.ts";
 
 /**
  * A request that is still queued at the end of the run has failed if it has waited for longer than its client's

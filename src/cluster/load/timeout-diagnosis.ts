@@ -4,27 +4,27 @@
  * the path, by how many requests each would fail on its own. If only their sum is too slow, the slowest is blamed.
  * An instance caches its answers, so it is valid for one load step.
  */
-import type { Cause } from "../../base/metrics/causes.js";
-import type { Commit } from "../applications/commit.js";
-import type { ClusterCore } from "../core.js";
-import type { Hop } from "../network/hops.js";
+import type { Cause } from "../../base/metrics/causes.ts";
+import type { Commit } from "../applications/commit.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Hop } from "../network/hops.ts";
 import {
   failureProbability,
   meanDurationUs,
   type OutcomeTimes,
   SILENCE_US,
-} from "../network/rules/outcome.js";
-import { Blame, inCluster } from "../requests/blame.js";
-import { slowCommit } from "../requests/commit-causes.js";
-import { whyOverloaded } from "../requests/overload-diagnosis.js";
-import type { PathDiagnosis } from "../requests/path-diagnosis.js";
-import type { Requests } from "../requests/requests.js";
-import type { PodRecord } from "../store/records.js";
-import type { Caller, CallRoutes, Destinations } from "./call-routes.js";
-import type { PodLoads } from "./load-pods.js";
-import { RESOLVER_TIMEOUT_US, type ResponseOutcomes } from "./response-outcomes.js";
-import type { SlowCallees } from "./slow-callees.js";
-import type { UserPath } from "./user-delays.js";
+} from "../network/rules/outcome.ts";
+import { Blame, inCluster } from "../requests/blame.ts";
+import { slowCommit } from "../requests/commit-causes.ts";
+import { whyOverloaded } from "../requests/overload-diagnosis.ts";
+import type { PathDiagnosis } from "../requests/path-diagnosis.ts";
+import type { Requests } from "../requests/requests.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { Caller, CallRoutes, Destinations } from "./call-routes.ts";
+import type { PodLoads } from "./load-pods.ts";
+import { RESOLVER_TIMEOUT_US, type ResponseOutcomes } from "./response-outcomes.ts";
+import type { SlowCallees } from "./slow-callees.ts";
+import type { UserPath } from "./user-delays.ts";
 
 /** Parts that explain less than this fraction of the failures on their own are not the reason for them. */
 const EXPLAINED_MIN = 0.1;

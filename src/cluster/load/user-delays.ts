@@ -3,11 +3,11 @@
  * links, and a proxy that waits for unreachable pods before it tries one that serves.
  */
 
-import type { Network } from "../core.js";
-import type { RetryPolicy } from "../entry-points/entry-point.js";
-import type { Ends, Hop } from "../network/hops.js";
-import { blend, type Durations, fixed } from "../network/rules/durations.js";
-import { INSTANT, type OutcomeTimes, oneOf, sequence, successAfter } from "../network/rules/outcome.js";
+import type { Network } from "../core.ts";
+import type { RetryPolicy } from "../entry-points/entry-point.ts";
+import type { Ends, Hop } from "../network/hops.ts";
+import { blend, type Durations, fixed } from "../network/rules/durations.ts";
+import { INSTANT, type OutcomeTimes, oneOf, sequence, successAfter } from "../network/rules/outcome.ts";
 
 /** The requests that go from one entry centre to the pods of one centre. */
 export interface UserPath {

@@ -2,16 +2,16 @@
  * Distributes the user requests of one load step over the centres at which users enter, and from there over the
  * endpoints that each centre's proxies know. A request that reaches no pod fails here.
  */
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import { linksToEntry } from "../entry-points/entry-point.js";
-import type { Ends } from "../network/hops.js";
-import { type Branch, type Client, isSilent } from "../traffic/request-path.js";
-import type { Traffic } from "../traffic/traffic.js";
-import type { PodLoads } from "./load-pods.js";
-import { demandAt } from "./rules/demand.js";
-import type { ServiceLoad, UserGroup } from "./service-load.js";
-import { proxyWaitOf } from "./user-delays.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import { linksToEntry } from "../entry-points/entry-point.ts";
+import type { Ends } from "../network/hops.ts";
+import { type Branch, type Client, isSilent } from "../traffic/request-path.ts";
+import type { Traffic } from "../traffic/traffic.ts";
+import type { PodLoads } from "./load-pods.ts";
+import { demandAt } from "./rules/demand.ts";
+import type { ServiceLoad, UserGroup } from "./service-load.ts";
+import { proxyWaitOf } from "./user-delays.ts";
 
 type Routing = Pick<Traffic, "clients" | "flows" | "outcomes" | "successRate">;
 

@@ -3,26 +3,26 @@
  * on the network, at a proxy, in calls or in a commit. It also passes their load on to the callees.
  */
 
-import type { Micros } from "../../base/units/time.js";
-import type { Commit } from "../applications/commit.js";
-import type { ClusterCore } from "../core.js";
-import type { Call } from "../discovery/discovery.js";
-import { isEmpty } from "../network/rules/durations.js";
-import { failureProbability, INSTANT, type OutcomeTimes, sequence } from "../network/rules/outcome.js";
-import type { Blame } from "../requests/blame.js";
-import type { PodRecord } from "../store/records.js";
-import type { Traffic } from "../traffic/traffic.js";
-import { CallLoad } from "./call-load.js";
-import { CallRoutes } from "./call-routes.js";
-import { type Growth, growthBehind } from "./growing-queues.js";
-import type { PodLoads } from "./load-pods.js";
-import { servePod } from "./pod-step.js";
-import { ResponseOutcomes } from "./response-outcomes.js";
-import { type Responded, Successes } from "./rules/histogram.js";
-import { SlowCallees } from "./slow-callees.js";
-import { UNTIMED_WAIT_US } from "./step-outcomes.js";
-import { type DiagnosisParts, TimeoutDiagnosis } from "./timeout-diagnosis.js";
-import type { UserDelays } from "./user-delays.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { Commit } from "../applications/commit.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Call } from "../discovery/discovery.ts";
+import { isEmpty } from "../network/rules/durations.ts";
+import { failureProbability, INSTANT, type OutcomeTimes, sequence } from "../network/rules/outcome.ts";
+import type { Blame } from "../requests/blame.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { Traffic } from "../traffic/traffic.ts";
+import { CallLoad } from "./call-load.ts";
+import { CallRoutes } from "./call-routes.ts";
+import { type Growth, growthBehind } from "./growing-queues.ts";
+import type { PodLoads } from "./load-pods.ts";
+import { servePod } from "./pod-step.ts";
+import { ResponseOutcomes } from "./response-outcomes.ts";
+import { type Responded, Successes } from "./rules/histogram.ts";
+import { SlowCallees } from "./slow-callees.ts";
+import { UNTIMED_WAIT_US } from "./step-outcomes.ts";
+import { type DiagnosisParts, TimeoutDiagnosis } from "./timeout-diagnosis.ts";
+import type { UserDelays } from "./user-delays.ts";
 
 /** A smaller fraction of failing requests is a rounding error. */
 const FAILING_MIN = 1e-9;

@@ -3,27 +3,27 @@
  * when a trigger matches, which it checks every 10 s. It then runs its steps in order, until one is refused.
  */
 
-import { present } from "../../base/assert.js";
-import type { CauseName } from "../../base/metrics/conditions.js";
-import { idleSinceUs, type RunbookRun } from "../../base/metrics/runbooks.js";
-import { isStep } from "../../base/step-kinds.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
-import { quantile } from "../../engine/variates.js";
-import type { Applications } from "../applications/applications.js";
-import type { DataStep } from "../applications/rules/model.js";
-import type { ClusterCore } from "../core.js";
-import { isShiftStep } from "../entry-points/dns-shifts.js";
-import type { ActorModel, ActorStep } from "../model/manual-actions.js";
-import type { ClusterSteps } from "./cluster-steps.js";
-import type { Kubectl } from "./kubectl.js";
-import type { Monitoring } from "./monitoring.js";
-import { recoveryStepsFrom } from "./open-recoveries.js";
-import { RunbookLog } from "./runbook-log.js";
-import { ACTED, actedIf, NOT_NEEDED, type StepDone } from "./step-outcomes.js";
-import { stepText, stepWorkload } from "./step-text.js";
-import { TriggerCauses } from "./trigger-causes.js";
-import { NO_OBJECTS, Trigger, type Triggering } from "./triggers.js";
+import { present } from "../../base/assert.ts";
+import type { CauseName } from "../../base/metrics/conditions.ts";
+import { idleSinceUs, type RunbookRun } from "../../base/metrics/runbooks.ts";
+import { isStep } from "../../base/step-kinds.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { Variate } from "../../base/units/variate.ts";
+import { quantile } from "../../engine/variates.ts";
+import type { Applications } from "../applications/applications.ts";
+import type { DataStep } from "../applications/rules/model.ts";
+import type { ClusterCore } from "../core.ts";
+import { isShiftStep } from "../entry-points/dns-shifts.ts";
+import type { ActorModel, ActorStep } from "../model/manual-actions.ts";
+import type { ClusterSteps } from "./cluster-steps.ts";
+import type { Kubectl } from "./kubectl.ts";
+import type { Monitoring } from "./monitoring.ts";
+import { recoveryStepsFrom } from "./open-recoveries.ts";
+import { RunbookLog } from "./runbook-log.ts";
+import { ACTED, actedIf, NOT_NEEDED, type StepDone } from "./step-outcomes.ts";
+import { stepText, stepWorkload } from "./step-text.ts";
+import { TriggerCauses } from "./trigger-causes.ts";
+import { NO_OBJECTS, Trigger, type Triggering } from "./triggers.ts";
 
 /** The assumed refresh interval of a dashboard or an alert. */
 const POLL_US = 10 * SECOND;

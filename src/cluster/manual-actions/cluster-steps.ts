@@ -1,22 +1,22 @@
 /** Carries out the steps of runbooks that use the API, the etcd or the machines of one cluster. */
 
-import { present, unreachable } from "../../base/assert.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
-import type { StepWith } from "../../base/step-kinds.js";
-import type { NodeGroups } from "../autoscaling/node-groups.js";
-import type { Reconfiguration } from "../component.js";
-import type { ClusterCore } from "../core.js";
-import { nodesOf, podKey, resolveTargets } from "../failures/failure-targets.js";
-import { whenLaunched } from "../failures/provider-api.js";
-import type { ActorStep } from "../model/manual-actions.js";
-import type { Model } from "../model/model.js";
-import type { Instances } from "../nodes/instances.js";
-import type { PodRecord } from "../store/records.js";
-import { findScaleTarget, type ScaleTarget } from "../store/scale-targets.js";
-import { type ClaimDeletions, sharesClaims } from "../volumes/claim-deletions.js";
-import type { Etcdctl } from "./etcdctl.js";
-import type { Kubectl } from "./kubectl.js";
-import type { NodeUpgrades } from "./node-upgrades.js";
+import { present, unreachable } from "../../base/assert.ts";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import type { StepWith } from "../../base/step-kinds.ts";
+import type { NodeGroups } from "../autoscaling/node-groups.ts";
+import type { Reconfiguration } from "../component.ts";
+import type { ClusterCore } from "../core.ts";
+import { nodesOf, podKey, resolveTargets } from "../failures/failure-targets.ts";
+import { whenLaunched } from "../failures/provider-api.ts";
+import type { ActorStep } from "../model/manual-actions.ts";
+import type { Model } from "../model/model.ts";
+import type { Instances } from "../nodes/instances.ts";
+import type { PodRecord } from "../store/records.ts";
+import { findScaleTarget, type ScaleTarget } from "../store/scale-targets.ts";
+import { type ClaimDeletions, sharesClaims } from "../volumes/claim-deletions.ts";
+import type { Etcdctl } from "./etcdctl.ts";
+import type { Kubectl } from "./kubectl.ts";
+import type { NodeUpgrades } from "./node-upgrades.ts";
 import {
   ACTED,
   actedIf,
@@ -26,8 +26,8 @@ import {
   refused,
   type StepDone,
   type StepOutcome,
-} from "./step-outcomes.js";
-import type { Triggering } from "./triggers.js";
+} from "./step-outcomes.ts";
+import type { Triggering } from "./triggers.ts";
 
 type ClusterStep = Exclude<ActorStep, { readonly kind: StepWith<"shared"> | "waitUntil" }>;
 type NodeStep = Extract<ClusterStep, { readonly nodes: unknown }>;

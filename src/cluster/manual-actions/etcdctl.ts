@@ -1,13 +1,13 @@
 /** Manual operations on etcd's members. */
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { CommandResult } from "../../etcd/database/maintenance.js";
-import type { MaintenanceCommand } from "../../etcd/model.js";
-import type { ClusterCore } from "../core.js";
-import type { EtcdMembers } from "../etcd/etcd.js";
-import type { ChangeResult, LostWrites, MemberChange } from "../etcd/etcd-membership.js";
-import type { EtcdLoss } from "../results/etcd-losses.js";
-import type { Kubectl } from "./kubectl.js";
-import { ACTED, actedIf, NOT_NEEDED, refused, type StepDone, type StepOutcome } from "./step-outcomes.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { CommandResult } from "../../etcd/database/maintenance.ts";
+import type { MaintenanceCommand } from "../../etcd/model.ts";
+import type { ClusterCore } from "../core.ts";
+import type { EtcdMembers } from "../etcd/etcd.ts";
+import type { ChangeResult, LostWrites, MemberChange } from "../etcd/etcd-membership.ts";
+import type { EtcdLoss } from "../results/etcd-losses.ts";
+import type { Kubectl } from "./kubectl.ts";
+import { ACTED, actedIf, NOT_NEEDED, refused, type StepDone, type StepOutcome } from "./step-outcomes.ts";
 
 /** The assumed time after which an operator retries a failed command. */
 const RETRY_US = SECOND;

@@ -3,21 +3,21 @@
  * waits for its pods as `kubectl drain` does.
  */
 
-import { present } from "../../base/assert.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { SlotTable } from "../../engine/slots.js";
-import { TAINT_OUT_OF_SERVICE } from "../../kube/api/well-known.js";
-import { centreWithApi } from "../api-servers/api-access.js";
-import { blockingBudgets, isDrained, podsBlockedByBudgets } from "../controllers/pod-disruption-budget.js";
-import type { ApiClient, ClusterCore, RequestOutcome } from "../core.js";
-import type { RestartedWorkload } from "../model/manual-actions.js";
-import { hasTaint } from "../nodes/node-taints.js";
-import type { ConditionFact } from "../observer.js";
-import type { PodRecord } from "../store/records.js";
-import { findRecord, type ScaleTarget, workloadRecords } from "../store/scale-targets.js";
-import type { ApiWrite, ApplyOutcome } from "../store/writes.js";
-import type { ChangeOrder } from "../workload-changes/change-order.js";
-import { ACTED, actedIf, refused, type StepDone, type StepOutcome } from "./step-outcomes.js";
+import { present } from "../../base/assert.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { SlotTable } from "../../engine/slots.ts";
+import { TAINT_OUT_OF_SERVICE } from "../../kube/api/well-known.ts";
+import { centreWithApi } from "../api-servers/api-access.ts";
+import { blockingBudgets, isDrained, podsBlockedByBudgets } from "../controllers/pod-disruption-budget.ts";
+import type { ApiClient, ClusterCore, RequestOutcome } from "../core.ts";
+import type { RestartedWorkload } from "../model/manual-actions.ts";
+import { hasTaint } from "../nodes/node-taints.ts";
+import type { ConditionFact } from "../observer.ts";
+import type { PodRecord } from "../store/records.ts";
+import { findRecord, type ScaleTarget, workloadRecords } from "../store/scale-targets.ts";
+import type { ApiWrite, ApplyOutcome } from "../store/writes.ts";
+import type { ChangeOrder } from "../workload-changes/change-order.ts";
+import { ACTED, actedIf, refused, type StepDone, type StepOutcome } from "./step-outcomes.ts";
 
 /** The assumed time after which an operator retries a request that got no response. */
 const RETRY_US = SECOND;

@@ -4,16 +4,16 @@
  * that has no node up is unreachable too.
  */
 
-import { present, unreachable } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import { centreWithApi } from "../api-servers/api-access.js";
-import { storeOf, storeRulesOf } from "../applications/rules/places.js";
-import type { ClusterCore } from "../core.js";
-import { nodesOf, resolveTargets } from "../failures/failure-targets.js";
-import type { Load } from "../load/load.js";
-import type { AwaitedState, OutageState, ServiceName } from "../model/manual-actions.js";
-import { findScaleTarget } from "../store/scale-targets.js";
-import type { Traffic } from "../traffic/traffic.js";
+import { present, unreachable } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { centreWithApi } from "../api-servers/api-access.ts";
+import { storeOf, storeRulesOf } from "../applications/rules/places.ts";
+import type { ClusterCore } from "../core.ts";
+import { nodesOf, resolveTargets } from "../failures/failure-targets.ts";
+import type { Load } from "../load/load.ts";
+import type { AwaitedState, OutageState, ServiceName } from "../model/manual-actions.ts";
+import { findScaleTarget } from "../store/scale-targets.ts";
+import type { Traffic } from "../traffic/traffic.ts";
 
 export class Monitoring {
   readonly #core: ClusterCore;

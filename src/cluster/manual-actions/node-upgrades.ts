@@ -3,23 +3,23 @@
  * A surge upgrade adds a new node first, and then drains and deletes the old one. upgrade-plans.ts chooses the method.
  */
 
-import type { CauseName, DrainLimit } from "../../base/metrics/conditions.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { listText } from "../../base/words.js";
-import type { CounterBasedStream } from "../../engine/random.js";
-import { quantile } from "../../engine/variates.js";
-import { DO_NOT_DISRUPT } from "../../kube/api/karpenter.js";
-import type { NodeGroups } from "../autoscaling/node-groups.js";
-import { isDrained } from "../controllers/pod-disruption-budget.js";
-import type { ClusterCore } from "../core.js";
-import type { Kubelets } from "../kubelets/kubelet.js";
-import { locationOfNode } from "../network/rules/locations.js";
-import type { Instances } from "../nodes/instances.js";
-import type { ConditionFact } from "../observer.js";
-import type { PodRecord } from "../store/records.js";
-import type { Kubectl } from "./kubectl.js";
-import { actedIf, refused, type StepDone } from "./step-outcomes.js";
-import { type UpgradePlan, type UpgradeStep, upgradePlans } from "./upgrade-plans.js";
+import type { CauseName, DrainLimit } from "../../base/metrics/conditions.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { listText } from "../../base/words.ts";
+import type { CounterBasedStream } from "../../engine/random.ts";
+import { quantile } from "../../engine/variates.ts";
+import { DO_NOT_DISRUPT } from "../../kube/api/karpenter.ts";
+import type { NodeGroups } from "../autoscaling/node-groups.ts";
+import { isDrained } from "../controllers/pod-disruption-budget.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Kubelets } from "../kubelets/kubelet.ts";
+import { locationOfNode } from "../network/rules/locations.ts";
+import type { Instances } from "../nodes/instances.ts";
+import type { ConditionFact } from "../observer.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { Kubectl } from "./kubectl.ts";
+import { actedIf, refused, type StepDone } from "./step-outcomes.ts";
+import { type UpgradePlan, type UpgradeStep, upgradePlans } from "./upgrade-plans.ts";
 
 /** The assumed interval at which an operator checks whether a node is Ready. */
 const POLL_US = SECOND;

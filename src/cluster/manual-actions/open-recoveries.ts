@@ -1,9 +1,9 @@
 /** Finds the stores whose loss of writes is not known when a run ends, because a runbook has yet to recover them. */
-import { isStep } from "../../base/step-kinds.js";
-import type { Application } from "../applications/application.js";
-import type { DataStep } from "../applications/rules/model.js";
-import type { ActorModel, ActorStep } from "../model/manual-actions.js";
-import type { Model } from "../model/model.js";
+import { isStep } from "../../base/step-kinds.ts";
+import type { Application } from "../applications/application.ts";
+import type { DataStep } from "../applications/rules/model.ts";
+import type { ActorModel, ActorStep } from "../model/manual-actions.ts";
+import type { Model } from "../model/model.ts";
 
 /** Returns the steps from `first` on that restore or promote a store. Those of the way back do not count. */
 export function recoveryStepsFrom(actor: ActorModel, first: number): DataStep[] {

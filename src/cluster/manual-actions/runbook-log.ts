@@ -1,8 +1,8 @@
 /** Records the executions of actors and their steps. */
-import type { RunbookRun, RunbookStep } from "../../base/metrics/runbooks.js";
-import type { StepKind } from "../../base/step-kinds.js";
-import type { Micros } from "../../base/units/time.js";
-import type { StepOutcome } from "./step-outcomes.js";
+import type { RunbookRun, RunbookStep } from "../../base/metrics/runbooks.ts";
+import type { StepKind } from "../../base/step-kinds.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { StepOutcome } from "./step-outcomes.ts";
 
 export class RunbookLog implements RunbookRun {
   readonly actor: string;

@@ -3,7 +3,7 @@
  * it was not needed because its goal held already, or it was refused. For example, `cordon` of a cordoned node is not
  * needed, and the runbook continues. `rolloutUndo` without an earlier revision is refused, and the runbook stops.
  */
-import type { CauseName } from "../../base/metrics/conditions.js";
+import type { CauseName } from "../../base/metrics/conditions.ts";
 
 export type StepOutcome =
   | { readonly kind: "acted" | "notNeeded" }

@@ -1,14 +1,14 @@
 /** Describes the steps of runbooks in a few words, which complete "time to ...". */
 
-import { unreachable } from "../../base/assert.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
-import { qualifiedName } from "../../base/metrics/subject.js";
-import { isStep } from "../../base/step-kinds.js";
-import { countText, listText, nameText } from "../../base/words.js";
-import type { Topology } from "../../topology/topology.js";
-import { storeOf, storeRulesOf } from "../applications/rules/places.js";
-import type { ActorStep, AwaitedState, MemberTarget } from "../model/manual-actions.js";
-import type { Model } from "../model/model.js";
+import { unreachable } from "../../base/assert.ts";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import { qualifiedName } from "../../base/metrics/subject.ts";
+import { isStep } from "../../base/step-kinds.ts";
+import { countText, listText, nameText } from "../../base/words.ts";
+import type { Topology } from "../../topology/topology.ts";
+import { storeOf, storeRulesOf } from "../applications/rules/places.ts";
+import type { ActorStep, AwaitedState, MemberTarget } from "../model/manual-actions.ts";
+import type { Model } from "../model/model.ts";
 
 const RESTARTS_NAMED_MAX = 3;
 

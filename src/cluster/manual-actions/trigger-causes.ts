@@ -8,9 +8,9 @@
  * For example, a node fails at 3m, a rollout begins at 15m, and the Service is down from 16m on. The rollout has triggered a
  * runbook with `serviceDown`, and the failure has triggered one with `nodeNotReadyFor`.
  */
-import { present } from "../../base/assert.js";
-import { MINUTE, type Micros } from "../../base/units/time.js";
-import type { ActorModel } from "../model/manual-actions.js";
+import { present } from "../../base/assert.ts";
+import { MINUTE, type Micros } from "../../base/units/time.ts";
+import type { ActorModel } from "../model/manual-actions.ts";
 
 /** The assumed time for which a repaired failure still has effects, while its nodes boot and its pods start. */
 const AFTERMATH_US = 5 * MINUTE;

@@ -2,13 +2,13 @@
  * Evaluates the `when` conditions of actors. An object, such as a NotReady node, triggers an actor again only after it
  * has stopped matching in between.
  */
-import { present } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import { centreWithApi } from "../api-servers/api-access.js";
-import type { ClusterCore } from "../core.js";
-import type { ActorModel } from "../model/manual-actions.js";
-import type { PodRecord } from "../store/records.js";
-import type { Monitoring } from "./monitoring.js";
+import { present } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { centreWithApi } from "../api-servers/api-access.ts";
+import type { ClusterCore } from "../core.ts";
+import type { ActorModel } from "../model/manual-actions.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { Monitoring } from "./monitoring.ts";
 
 /** The objects that triggered an actor. */
 export interface Triggering {

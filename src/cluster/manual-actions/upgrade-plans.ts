@@ -1,12 +1,12 @@
 /** Decides how the nodes of an `upgrade` step are upgraded: as the step says, or pool by pool as their providers do. */
-import type { DrainLimit } from "../../base/metrics/conditions.js";
-import type { Micros } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
-import { drainLimitOf, drainsAtOnce, poolFinder } from "../../kube/providers/pools.js";
-import type { Provider } from "../../kube/providers/table.js";
-import type { TopologyNode } from "../../topology/topology.js";
-import type { ActorStep } from "../model/manual-actions.js";
-import type { Model } from "../model/model.js";
+import type { DrainLimit } from "../../base/metrics/conditions.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { Variate } from "../../base/units/variate.ts";
+import { drainLimitOf, drainsAtOnce, poolFinder } from "../../kube/providers/pools.ts";
+import type { Provider } from "../../kube/providers/table.ts";
+import type { TopologyNode } from "../../topology/topology.ts";
+import type { ActorStep } from "../model/manual-actions.ts";
+import type { Model } from "../model/model.ts";
 
 export type UpgradeStep = Omit<Extract<ActorStep, { kind: "upgrade" }>, "nodes">;
 

@@ -6,10 +6,10 @@
  * points, calls, applications, data, failures and actors. It also lists the nodes and the control plane processes of all
  * clusters, one cluster after the other, and one object of each name. Its other settings are those of the first cluster.
  */
-import { present } from "../../base/assert.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { clusterNames, clusterOfCentre } from "../../topology/topology.js";
-import type { Model } from "./model.js";
+import { present } from "../../base/assert.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { clusterNames, clusterOfCentre } from "../../topology/topology.ts";
+import type { Model } from "./model.ts";
 
 export interface ClusterModel {
   readonly name: string;

@@ -1,10 +1,10 @@
 /** The settings of etcd, the API servers, kube-controller-manager and kube-scheduler. */
 
-import type { Micros } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
-import type { DatabaseModel } from "../../etcd/model.js";
-import type { VersionSettings } from "../../etcd/versions.js";
-import type { ControlPlaneHost } from "../network/rules/locations.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { Variate } from "../../base/units/variate.ts";
+import type { DatabaseModel } from "../../etcd/model.ts";
+import type { VersionSettings } from "../../etcd/versions.ts";
+import type { ControlPlaneHost } from "../network/rules/locations.ts";
 
 export interface ControlPlaneModel {
   /**

@@ -1,7 +1,7 @@
-import type { PodTemplate } from "../../kube/api/pods.js";
-import { daemonEligibility, daemonPodTemplate } from "../../kube/rules/daemon-pods.js";
-import { compileRequiredNodeAffinity } from "../../policies/framework/node-selector.js";
-import type { TopologyNode } from "../../topology/topology.js";
+import type { PodTemplate } from "../../kube/api/pods.ts";
+import { daemonEligibility, daemonPodTemplate } from "../../kube/rules/daemon-pods.ts";
+import { compileRequiredNodeAffinity } from "../../policies/framework/node-selector.ts";
+import type { TopologyNode } from "../../topology/topology.ts";
 
 /** Returns the nodes that run a pod of a DaemonSet with this template at the start of a run. */
 export function daemonNodes(template: PodTemplate, nodes: readonly TopologyNode[]): TopologyNode[] {

@@ -1,8 +1,8 @@
 /** The replicated data whose loss a run measures. */
-import type { Micros } from "../../base/units/time.js";
-import { clusterOfCentre } from "../../topology/topology.js";
-import { type CentreStoreModel, type DataStorage, hasOneCopy } from "../applications/rules/model.js";
-import type { Model } from "./model.js";
+import type { Micros } from "../../base/units/time.ts";
+import { clusterOfCentre } from "../../topology/topology.ts";
+import { type CentreStoreModel, type DataStorage, hasOneCopy } from "../applications/rules/model.ts";
+import type { Model } from "./model.ts";
 
 /** Replicated data whose acknowledged writes can be lost. */
 export interface DataModel {

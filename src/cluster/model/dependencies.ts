@@ -1,9 +1,9 @@
 /** Dependencies that the manifests show, but that the simulation leaves out. */
 
-import type { MissingObject } from "../../base/problem.js";
-import type { SimplificationName } from "../../base/simplification-names.js";
-import type { Micros } from "../../base/units/time.js";
-import type { WarningKind } from "../../base/warnings.js";
+import type { MissingObject } from "../../base/problem.ts";
+import type { SimplificationName } from "../../base/simplification-names.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { WarningKind } from "../../base/warnings.ts";
 
 /** What a run must lose to break a dependency. */
 export type Needed =

@@ -1,4 +1,4 @@
-import type { Micros } from "../../base/units/time.js";
+import type { Micros } from "../../base/units/time.ts";
 
 /** A service outside the cluster. Its Service has `of` as its `externalStore`. */
 export interface ExternalModel {

@@ -1,9 +1,9 @@
 /** The failures that a run injects. */
-import type { FailureKindName } from "../../base/failures/failure-kinds.js";
-import type { DataDamage, FailureParameters } from "../../base/failures/fault-injector.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
-import type { Micros } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
+import type { FailureKindName } from "../../base/failures/failure-kinds.ts";
+import type { DataDamage, FailureParameters } from "../../base/failures/fault-injector.ts";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { Variate } from "../../base/units/variate.ts";
 
 export interface FailureModel extends FailureParameters {
   /** A unique name, which identifies the failure in the results and selects its random stream. */

@@ -1,5 +1,5 @@
 /** The long timers of Kubernetes that a scenario cannot change. The time to settle after a failure depends on them. */
-import { MINUTE, SECOND } from "../../base/units/time.js";
+import { MINUTE, SECOND } from "../../base/units/time.ts";
 
 /** The attach-detach controller's reconcilerMaxWaitForUnmountDuration. */
 export const MAX_WAIT_FOR_UNMOUNT_US = 6 * MINUTE;

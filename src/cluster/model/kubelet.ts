@@ -1,7 +1,7 @@
 /** The settings of the kubelets, and the times that pods take to start and to stop. */
-import type { Micros } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
-import type { TopologyPolicy } from "../isolation/rules/cores.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { Variate } from "../../base/units/variate.ts";
+import type { TopologyPolicy } from "../isolation/rules/cores.ts";
 
 export interface KubeletModel {
   readonly leaseRenewUs: Micros;

@@ -1,12 +1,12 @@
 /** The manual actions of operators and runbooks, and what triggers them. */
-import type { FailureTarget } from "../../base/failures/targets.js";
-import type { Micros } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
-import type { MaintenanceCommand } from "../../etcd/model.js";
-import type { ScalableWorkload } from "../../kube/rules/workload-kinds.js";
-import type { DataStep } from "../applications/rules/model.js";
-import type { FailureModel } from "./failures.js";
-import type { PolicyModel } from "./model.js";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { Variate } from "../../base/units/variate.ts";
+import type { MaintenanceCommand } from "../../etcd/model.ts";
+import type { ScalableWorkload } from "../../kube/rules/workload-kinds.ts";
+import type { DataStep } from "../applications/rules/model.ts";
+import type { FailureModel } from "./failures.ts";
+import type { PolicyModel } from "./model.ts";
 
 /**
  * One manual action of an operator or a runbook. The value `seen` selects the objects that triggered the

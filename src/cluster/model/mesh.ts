@@ -1,7 +1,7 @@
 /** How the proxies of a service mesh send their clients' requests to pods. */
-import type { Labels } from "../../kube/api/metadata.js";
-import type { RetryPolicy } from "../entry-points/entry-point.js";
-import type { PassiveHealth } from "../entry-points/rules/passive.js";
+import type { Labels } from "../../kube/api/metadata.ts";
+import type { RetryPolicy } from "../entry-points/entry-point.ts";
+import type { PassiveHealth } from "../entry-points/rules/passive.ts";
 
 export interface MeshModel {
   readonly routes: readonly MeshRouteModel[];

@@ -1,9 +1,9 @@
 /** The settings of the network, and the user requests that it carries. */
-import type { Micros } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
-import type { PodAddressing } from "../container-network/rules/cni/addresses.js";
-import type { ContainerNetwork, PathMode } from "../container-network/rules/cni/types.js";
-import type { EntryPointModel } from "../entry-points/rules/model.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { Variate } from "../../base/units/variate.ts";
+import type { PodAddressing } from "../container-network/rules/cni/addresses.ts";
+import type { ContainerNetwork, PathMode } from "../container-network/rules/cni/types.ts";
+import type { EntryPointModel } from "../entry-points/rules/model.ts";
 
 /** The container network (CNI plugin) and its routing or encapsulation mode. */
 export interface ContainerModel {

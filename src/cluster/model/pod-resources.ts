@@ -1,14 +1,14 @@
 /** The requests of a pod, the limits of its application and its memory usage, in cores and bytes. */
 
-import { sumOf } from "../../base/units/lists.js";
-import { milliValue, type Quantity, wholeValue } from "../../base/units/quantity.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { type PodSpec, sidecarsOf } from "../../kube/api/pods.js";
-import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
-import { applicationOf } from "../load/application.js";
-import type { MemoryUse } from "../load/rules/model.js";
-import type { PodRecord } from "../store/records.js";
-import type { Model } from "./model.js";
+import { sumOf } from "../../base/units/lists.ts";
+import { milliValue, type Quantity, wholeValue } from "../../base/units/quantity.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { type PodSpec, sidecarsOf } from "../../kube/api/pods.ts";
+import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.ts";
+import { applicationOf } from "../load/application.ts";
+import type { MemoryUse } from "../load/rules/model.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { Model } from "./model.ts";
 
 /** Stands for "no CPU limit": more cores than any machine has. */
 export const UNLIMITED_CORES = 1e6;

@@ -1,7 +1,7 @@
 /** What the clusters of a model cost in an hour of normal operation. */
-import { nodeAt } from "../network/rules/locations.js";
-import { clustersOf } from "./clusters.js";
-import type { Model } from "./model.js";
+import { nodeAt } from "../network/rules/locations.ts";
+import { clustersOf } from "./clusters.ts";
+import type { Model } from "./model.ts";
 
 /**
  * Returns the price of the initial nodes, the control planes and the external services, or undefined unless every node

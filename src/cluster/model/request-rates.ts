@@ -1,15 +1,15 @@
 /** Calculates the requests that reach each workload while nothing has failed, from users and along calls. */
 
-import { sumOf } from "../../base/units/lists.js";
-import { compileMatchLabels } from "../../kube/api/selectors.js";
-import type { WorkloadObject } from "../../kube/api/workloads.js";
-import { isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.js";
-import { ROLES } from "../applications/rules/model.js";
-import { nearestFirst } from "../entry-points/rules/nearest.js";
-import { type ClusterModel, clustersOf } from "./clusters.js";
-import { daemonNodes } from "./daemon-nodes.js";
-import type { Model } from "./model.js";
-import type { TrafficModel } from "./network.js";
+import { sumOf } from "../../base/units/lists.ts";
+import { compileMatchLabels } from "../../kube/api/selectors.ts";
+import type { WorkloadObject } from "../../kube/api/workloads.ts";
+import { isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.ts";
+import { ROLES } from "../applications/rules/model.ts";
+import { nearestFirst } from "../entry-points/rules/nearest.ts";
+import { type ClusterModel, clustersOf } from "./clusters.ts";
+import { daemonNodes } from "./daemon-nodes.ts";
+import type { Model } from "./model.ts";
+import type { TrafficModel } from "./network.ts";
 
 export interface RequestRate {
   /** The requests per second of the whole workload. */

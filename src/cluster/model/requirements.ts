@@ -1,7 +1,7 @@
 /** The compiled form of `spec.requirements`, whose schema describes the fields. */
-import type { FailureSelector } from "../../base/failures/failure-selectors.js";
-import type { Topology } from "../../topology/topology.js";
-import type { FailureModel } from "./failures.js";
+import type { FailureSelector } from "../../base/failures/failure-selectors.ts";
+import type { Topology } from "../../topology/topology.ts";
+import type { FailureModel } from "./failures.ts";
 
 export const OUTAGE_KINDS = ["service", "quorum", "data", "down"] as const;
 export const EXCUSABLE_HARMS = [...OUTAGE_KINDS, "pending", "unreplaced", "leaderless"] as const;

@@ -1,6 +1,6 @@
 /** The horizon of a model to which failures were added is that of their runs. These functions concern the file's own. */
-import type { Micros } from "../../base/units/time.js";
-import type { Model } from "./model.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { Model } from "./model.ts";
 
 type RunLength = Pick<Model, "horizonUs" | "earlyEnd">;
 

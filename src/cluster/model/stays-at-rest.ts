@@ -1,9 +1,9 @@
 /** Tells from a model whether anything but its failures can disturb a cluster that has come to rest (../rest.ts). */
 
-import { DURATION_ANNOTATION } from "../../kube/api/well-known.js";
-import type { RatePattern } from "../load/rules/demand.js";
-import type { LoadModel } from "../load/rules/model.js";
-import type { Model } from "./model.js";
+import { DURATION_ANNOTATION } from "../../kube/api/well-known.ts";
+import type { RatePattern } from "../load/rules/demand.ts";
+import type { LoadModel } from "../load/rules/model.ts";
+import type { Model } from "./model.ts";
 
 /** Whether the feature, if a model has it, can act at a time of its own. */
 type ActsByItself<Key extends keyof Model> = boolean | ((feature: NonNullable<Model[Key]>) => boolean);

@@ -1,10 +1,10 @@
 /** What the workload does during a run: arrivals, rollouts and the runs of CronJobs. */
-import type { Micros } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
-import type { PodTemplate } from "../../kube/api/pods.js";
-import type { Job } from "../../kube/api/workloads.js";
-import type { LoggedJob } from "../../kube/traces/format.js";
-import type { ArrivalOrder } from "../../kube/traces/generators.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { Variate } from "../../base/units/variate.ts";
+import type { PodTemplate } from "../../kube/api/pods.ts";
+import type { Job } from "../../kube/api/workloads.ts";
+import type { LoggedJob } from "../../kube/traces/format.ts";
+import type { ArrivalOrder } from "../../kube/traces/generators.ts";
 
 /** A stream of Jobs or bare pods (pods without a controller) that are created during the run. */
 export interface ArrivalModel {

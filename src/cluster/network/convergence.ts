@@ -2,10 +2,10 @@
  * How long the routers between centres take to give up a failed link, and to use a repaired one. The rules follow RFC 2328
  * (OSPF), RFC 4271 (BGP) and RFC 5880 (BFD), and the constants are those of FRR 8.4 in tools/recordings/routed-wan.
  */
-import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
-import { quantile } from "../../engine/variates.js";
-import type { Liveness, Routing } from "../../topology/routing.js";
-import { RETRANSMISSION_MAX_US } from "./rules/retransmission.js";
+import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.ts";
+import { quantile } from "../../engine/variates.ts";
+import type { Liveness, Routing } from "../../topology/routing.ts";
+import { RETRANSMISSION_MAX_US } from "./rules/retransmission.ts";
 
 /** Returns uniform random numbers in [0, 1). */
 type Random = () => number;

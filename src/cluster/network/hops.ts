@@ -2,11 +2,11 @@
  * The one model of a path: what becomes of a message from a centre to another, or within one, as the links are now.
  * Requests, commits, heartbeats and health checks all ask it, and differ only in their transport.
  */
-import type { Variate } from "../../base/units/variate.js";
-import { mean, quantile } from "../../engine/variates.js";
-import { inSeries, type Route } from "../../topology/routing.js";
-import { blend, type Durations, fixed, longestUs, probabilityOf, sum } from "./rules/durations.js";
-import { failureProbability, meanDurationUs, type OutcomeTimes, successAfter } from "./rules/outcome.js";
+import type { Variate } from "../../base/units/variate.ts";
+import { mean, quantile } from "../../engine/variates.ts";
+import { inSeries, type Route } from "../../topology/routing.ts";
+import { blend, type Durations, fixed, longestUs, probabilityOf, sum } from "./rules/durations.ts";
+import { failureProbability, meanDurationUs, type OutcomeTimes, successAfter } from "./rules/outcome.ts";
 import {
   congestedBytesPerSecond,
   type Direction,
@@ -14,7 +14,7 @@ import {
   type Transport,
   unlessLost,
   withReconnects,
-} from "./rules/transport.js";
+} from "./rules/transport.ts";
 
 /** The number of quantiles that stand for a link's random delay. */
 const QUANTILES = 64;

@@ -1,12 +1,12 @@
 /** The physical state of one direction of a link, or of the network inside a centre. */
-import { assert } from "../../base/assert.js";
-import type { Slowdown } from "../../base/failures/fault-injector.js";
-import type { Micros } from "../../base/units/time.js";
-import { DelayTable } from "../../engine/delay-table.js";
-import type { CounterBasedStream } from "../../engine/random.js";
-import { quantile, scaled } from "../../engine/variates.js";
-import type { Transmission } from "../../topology/routing.js";
-import type { Link } from "../../topology/topology.js";
+import { assert } from "../../base/assert.ts";
+import type { Slowdown } from "../../base/failures/fault-injector.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { DelayTable } from "../../engine/delay-table.ts";
+import type { CounterBasedStream } from "../../engine/random.ts";
+import { quantile, scaled } from "../../engine/variates.ts";
+import type { Transmission } from "../../topology/routing.ts";
+import type { Link } from "../../topology/topology.ts";
 
 export class LinkState {
   /** The link without failures. */

@@ -5,16 +5,16 @@
  * Failures act on links, and traffic uses paths. Without routing, the path between two centres is always their own link.
  */
 
-import { assert } from "../../base/assert.js";
-import type { Slowdown } from "../../base/failures/fault-injector.js";
-import type { Micros } from "../../base/units/time.js";
-import { mean } from "../../engine/variates.js";
-import { inSeries, type Route, type Transmission } from "../../topology/routing.js";
-import { linkBetween } from "../../topology/topology.js";
-import type { ClusterCore, Network } from "../core.js";
-import { Hops } from "./hops.js";
-import { LinkState } from "./link-state.js";
-import { Routers } from "./routers.js";
+import { assert } from "../../base/assert.ts";
+import type { Slowdown } from "../../base/failures/fault-injector.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { mean } from "../../engine/variates.ts";
+import { inSeries, type Route, type Transmission } from "../../topology/routing.ts";
+import { linkBetween } from "../../topology/topology.ts";
+import type { ClusterCore, Network } from "../core.ts";
+import { Hops } from "./hops.ts";
+import { LinkState } from "./link-state.ts";
+import { Routers } from "./routers.ts";
 import {
   centreAt,
   externalLocation,
@@ -22,12 +22,12 @@ import {
   locationName,
   locationOfNode,
   nodeAt,
-} from "./rules/locations.js";
+} from "./rules/locations.ts";
 import {
   allLostProbability,
   nextRetransmissionUs,
   nextRoutedRetransmissionUs,
-} from "./rules/retransmission.js";
+} from "./rules/retransmission.ts";
 
 /** One direction of the traffic between two centres, or the traffic within one. */
 interface Path {

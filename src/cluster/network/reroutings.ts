@@ -1,11 +1,11 @@
 /** Reports each change of the route between two centres, and measures etcd's writes on the detour that lasted longest. */
-import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import { MILLISECOND, type Micros } from "../../base/units/time.js";
-import { listText } from "../../base/words.js";
-import { type Route, transitNames } from "../../topology/routing.js";
-import { type Link, linkBetween, type Topology } from "../../topology/topology.js";
-import type { ClusterCore, Network } from "../core.js";
-import { commitLatencies } from "../etcd/commit-latency.js";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.ts";
+import { MILLISECOND, type Micros } from "../../base/units/time.ts";
+import { listText } from "../../base/words.ts";
+import { type Route, transitNames } from "../../topology/routing.ts";
+import { type Link, linkBetween, type Topology } from "../../topology/topology.ts";
+import type { ClusterCore, Network } from "../core.ts";
+import { commitLatencies } from "../etcd/commit-latency.ts";
 
 /** The route that replaces each link of the topology. */
 type RouteTable = ReadonlyMap<Link, Route>;

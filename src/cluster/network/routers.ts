@@ -2,10 +2,10 @@
  * The links and centres that the routers between the centres use. Their view follows a failure or a repair only after the
  * timers of the routing protocol have run out. All routers share it, because an update spreads within milliseconds.
  */
-import type { Micros } from "../../base/units/time.js";
-import { type Route, type Routing, shortestRoute } from "../../topology/routing.js";
-import type { ClusterCore } from "../core.js";
-import { carrierLossUs, lastMessageAgeUs, reconnectionUs, silentFailureUs } from "./convergence.js";
+import type { Micros } from "../../base/units/time.ts";
+import { type Route, type Routing, shortestRoute } from "../../topology/routing.ts";
+import type { ClusterCore } from "../core.ts";
+import { carrierLossUs, lastMessageAgeUs, reconnectionUs, silentFailureUs } from "./convergence.ts";
 
 interface Adjacency {
   isUsed: boolean;

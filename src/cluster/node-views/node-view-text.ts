@@ -1,5 +1,5 @@
 /** Formats the components' views of a node as table cells. */
-import type { CentreView, NodeView } from "./node-views.js";
+import type { CentreView, NodeView } from "./node-views.ts";
 
 const KUBELET: Readonly<Record<NodeView["kubelet"], string>> = {
   off: "off",

@@ -3,15 +3,15 @@
  * updates take time to arrive.
  */
 
-import { present } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import type { PluginFactory } from "../../policies/framework/plugin.js";
-import { registryWith } from "../../policies/registry.js";
-import type { Cluster } from "../cluster.js";
-import { clusterOfNode } from "../model/clusters.js";
-import type { Model, PolicyModel } from "../model/model.js";
-import { clustersIn, createRun, type Simulated } from "../simulate.js";
-import type { NodeReady } from "../store/records.js";
+import { present } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { PluginFactory } from "../../policies/framework/plugin.ts";
+import { registryWith } from "../../policies/registry.ts";
+import type { Cluster } from "../cluster.ts";
+import { clusterOfNode } from "../model/clusters.ts";
+import type { Model, PolicyModel } from "../model/model.ts";
+import { clustersIn, createRun, type Simulated } from "../simulate.ts";
+import type { NodeReady } from "../store/records.ts";
 
 export interface NodeView {
   /** The time from which this view applies. */

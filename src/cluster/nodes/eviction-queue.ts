@@ -2,7 +2,7 @@
  * A zone's queue of nodes that wait for their NoExecute taint, and the token bucket that limits its rate
  * (RateLimitedTimedQueue in pkg/controller/nodelifecycle/scheduler).
  */
-import { type Micros, SECOND } from "../../base/units/time.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
 
 /** A token bucket with a burst of one. Its whole state is the time at which it is full again. */
 export class EvictionBucket {

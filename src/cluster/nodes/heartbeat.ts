@@ -8,7 +8,7 @@
  * is as far below the mean as the first is above it. Whole pairs can therefore be skipped, so settling a
  * month costs the same as settling a minute.
  */
-import type { Micros } from "../../base/units/time.js";
+import type { Micros } from "../../base/units/time.ts";
 
 export interface HeartbeatRules {
   /** Returns the time of the node's first attempt in the run. */

@@ -6,10 +6,10 @@
  * The topology has a fixed set of node ids, so a new instance may get the id of an earlier one. It must
  * inherit neither the pods nor the failures of that instance.
  */
-import { centreWithApi } from "../api-servers/api-access.js";
-import type { ApiClient, ClusterCore } from "../core.js";
-import { whenLaunched } from "../failures/provider-api.js";
-import type { Kubelets } from "../kubelets/kubelet.js";
+import { centreWithApi } from "../api-servers/api-access.ts";
+import type { ApiClient, ClusterCore } from "../core.ts";
+import { whenLaunched } from "../failures/provider-api.ts";
+import type { Kubelets } from "../kubelets/kubelet.ts";
 
 interface Termination {
   /** False while a spot instance is in its notice period. */

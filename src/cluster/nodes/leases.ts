@@ -15,12 +15,12 @@
  * controller has seen (tryUpdateNodeHealth). After a clock is set back, renewals do not count until it has
  * caught up.
  */
-import { assert } from "../../base/assert.js";
-import { MINUTE, type Micros } from "../../base/units/time.js";
-import type { CounterBasedStream } from "../../engine/random.js";
-import { retryWaitUs } from "../api-servers/retry-backoff.js";
-import type { ClusterCore } from "../core.js";
-import { Heartbeat, type HeartbeatRules, type Pin } from "./heartbeat.js";
+import { assert } from "../../base/assert.ts";
+import { MINUTE, type Micros } from "../../base/units/time.ts";
+import type { CounterBasedStream } from "../../engine/random.ts";
+import { retryWaitUs } from "../api-servers/retry-backoff.ts";
+import type { ClusterCore } from "../core.ts";
+import { Heartbeat, type HeartbeatRules, type Pin } from "./heartbeat.ts";
 
 /** `nodeStatusReportFrequency` in KubeletConfiguration. */
 const STATUS_REPORT_US = 5 * MINUTE;

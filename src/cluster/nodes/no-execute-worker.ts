@@ -3,12 +3,12 @@
  * queues and taints as many nodes as their rate limiters allow. Ticks that would have nothing to do are not
  * simulated.
  */
-import { MILLISECOND, type Micros } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import type { NodeReady } from "../store/records.js";
-import type { EvictionQueue } from "./eviction-queue.js";
-import { NOT_READY_NO_EXECUTE, UNREACHABLE_NO_EXECUTE } from "./node-taints.js";
-import type { TaintPatcher } from "./taint-patcher.js";
+import { MILLISECOND, type Micros } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import type { NodeReady } from "../store/records.ts";
+import type { EvictionQueue } from "./eviction-queue.ts";
+import { NOT_READY_NO_EXECUTE, UNREACHABLE_NO_EXECUTE } from "./node-taints.ts";
+import type { TaintPatcher } from "./taint-patcher.ts";
 
 /**
  * The worker's period: NodeEvictionPeriod (100 ms) plus 0.4 ms of wake-up overhead. On a real cluster with a

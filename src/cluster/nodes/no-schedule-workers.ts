@@ -7,11 +7,11 @@
  * release 1.36). The taints then stay wrong until the Node is next updated, at the latest by its kubelet's
  * next status report.
  */
-import type { Micros } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import type { NodeLeases } from "./leases.js";
-import { noScheduleDifference, type ObservedNode } from "./node-taints.js";
-import type { TaintPatcher } from "./taint-patcher.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import type { NodeLeases } from "./leases.ts";
+import { noScheduleDifference, type ObservedNode } from "./node-taints.ts";
+import type { TaintPatcher } from "./taint-patcher.ts";
 
 const WORKERS = 8;
 

@@ -9,25 +9,25 @@
  * (node-probes.ts), and idle fast-forward skips the passes that would only repeat the previous one.
  */
 
-import { MILLISECOND, type Micros } from "../../base/units/time.js";
-import type { IdleTimer } from "../../engine/idle-timers.js";
-import type { Taint } from "../../kube/api/tolerations.js";
-import { EventRecorder } from "../controllers/event-recorder.js";
-import type { ApiClient, ClusterCore, Controller } from "../core.js";
-import type { NodeReady, PodRecord } from "../store/records.js";
-import type { ApiChange } from "../store/writes.js";
-import type { NodeLeases } from "./leases.js";
-import { NoExecuteWorker } from "./no-execute-worker.js";
-import { NoScheduleWorkers } from "./no-schedule-workers.js";
-import { NodeProbes } from "./node-probes.js";
+import { MILLISECOND, type Micros } from "../../base/units/time.ts";
+import type { IdleTimer } from "../../engine/idle-timers.ts";
+import type { Taint } from "../../kube/api/tolerations.ts";
+import { EventRecorder } from "../controllers/event-recorder.ts";
+import type { ApiClient, ClusterCore, Controller } from "../core.ts";
+import type { NodeReady, PodRecord } from "../store/records.ts";
+import type { ApiChange } from "../store/writes.ts";
+import type { NodeLeases } from "./leases.ts";
+import { NoExecuteWorker } from "./no-execute-worker.ts";
+import { NoScheduleWorkers } from "./no-schedule-workers.ts";
+import { NodeProbes } from "./node-probes.ts";
 import {
   DISK_PRESSURE_NO_SCHEDULE,
   hasTaint,
   NOT_READY_NO_EXECUTE,
   UNREACHABLE_NO_EXECUTE,
-} from "./node-taints.js";
-import { TaintPatcher } from "./taint-patcher.js";
-import { type ZoneCounts, type ZoneState, Zones } from "./zone-disruption.js";
+} from "./node-taints.ts";
+import { TaintPatcher } from "./taint-patcher.ts";
+import { type ZoneCounts, type ZoneState, Zones } from "./zone-disruption.ts";
 
 /** The number of workers in a monitor pass (scheduler.UpdateWorkerSize). */
 const WORKERS = 8;

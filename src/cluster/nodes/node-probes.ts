@@ -4,8 +4,8 @@
  * that timestamp. The simulator skips such visits, and reconstructs the timestamp from the times of the
  * passes when it is needed.
  */
-import type { Micros } from "../../base/units/time.js";
-import type { NodeLeases } from "./leases.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { NodeLeases } from "./leases.ts";
 
 export class NodeProbes {
   readonly #leases: NodeLeases;

@@ -1,15 +1,15 @@
 /**
  * The taints that the node lifecycle controller puts on nodes (the well-known taints of k8s.io/api/core/v1).
  */
-import type { Taint, TaintEffect } from "../../kube/api/tolerations.js";
+import type { Taint, TaintEffect } from "../../kube/api/tolerations.ts";
 import {
   TAINT_DISK_PRESSURE,
   TAINT_MEMORY_PRESSURE,
   TAINT_NOT_READY,
   TAINT_UNREACHABLE,
   TAINT_UNSCHEDULABLE,
-} from "../../kube/api/well-known.js";
-import type { NodeReady } from "../store/records.js";
+} from "../../kube/api/well-known.ts";
+import type { NodeReady } from "../store/records.ts";
 
 export const NOT_READY_NO_EXECUTE: Taint = taint(TAINT_NOT_READY, "NoExecute");
 export const UNREACHABLE_NO_EXECUTE: Taint = taint(TAINT_UNREACHABLE, "NoExecute");

@@ -5,15 +5,15 @@
  * on the controller's own client, and ignores PodDisruptionBudgets.
  */
 
-import { MILLISECOND, type Micros } from "../../base/units/time.js";
-import { gracePeriodUs } from "../../kube/api/pods.js";
-import type { Taint } from "../../kube/api/tolerations.js";
-import { toleratedUs } from "../../kube/rules/taint-eviction.js";
-import { sameTaints } from "../../policies/framework/node-taints.js";
-import { EventRecorder } from "../controllers/event-recorder.js";
-import type { ApiClient, ClusterCore, Controller } from "../core.js";
-import type { PodRecord } from "../store/records.js";
-import type { ApiChange } from "../store/writes.js";
+import { MILLISECOND, type Micros } from "../../base/units/time.ts";
+import { gracePeriodUs } from "../../kube/api/pods.ts";
+import type { Taint } from "../../kube/api/tolerations.ts";
+import { toleratedUs } from "../../kube/rules/taint-eviction.ts";
+import { sameTaints } from "../../policies/framework/node-taints.ts";
+import { EventRecorder } from "../controllers/event-recorder.ts";
+import type { ApiClient, ClusterCore, Controller } from "../core.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ApiChange } from "../store/writes.ts";
 
 /** The number of attempts per eviction and the wait between them (deletePodHandler). */
 const TRIES = 5;

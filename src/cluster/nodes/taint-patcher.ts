@@ -6,10 +6,10 @@
  * each other.
  */
 
-import { MILLISECOND, type Micros } from "../../base/units/time.js";
-import { SlotTable } from "../../engine/slots.js";
-import type { Taint } from "../../kube/api/tolerations.js";
-import type { ApiClient, ClusterCore } from "../core.js";
+import { MILLISECOND, type Micros } from "../../base/units/time.ts";
+import { SlotTable } from "../../engine/slots.ts";
+import type { Taint } from "../../kube/api/tolerations.ts";
+import type { ApiClient, ClusterCore } from "../core.ts";
 
 /** Five attempts, 100 to 200 ms apart (UpdateTaintBackoff). */
 const TRIES = 5;

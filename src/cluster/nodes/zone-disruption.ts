@@ -3,12 +3,12 @@
  * tainted (ComputeZoneState, setLimiterInZone and handleDisruption in pkg/controller/nodelifecycle).
  */
 
-import type { Micros } from "../../base/units/time.js";
-import { LABEL_EXCLUDE_DISRUPTION } from "../../kube/api/well-known.js";
-import { LABEL_REGION, LABEL_ZONE, type TopologyNode } from "../../topology/topology.js";
-import type { ControllerManagerModel } from "../model/control-plane.js";
-import type { NodeReady } from "../store/records.js";
-import { EvictionQueue } from "./eviction-queue.js";
+import type { Micros } from "../../base/units/time.ts";
+import { LABEL_EXCLUDE_DISRUPTION } from "../../kube/api/well-known.ts";
+import { LABEL_REGION, LABEL_ZONE, type TopologyNode } from "../../topology/topology.ts";
+import type { ControllerManagerModel } from "../model/control-plane.ts";
+import type { NodeReady } from "../store/records.ts";
+import { EvictionQueue } from "./eviction-queue.ts";
 
 /** The real controller has no entry for an `Empty` zone, in which no node counts. */
 export type ZoneState = "Initial" | "Empty" | "Normal" | "PartialDisruption" | "FullDisruption";

@@ -1,6 +1,6 @@
 /** Writes the tables of state changes of a recording. */
-import { CHANGES_MAX, type Changes } from "../../base/playback/recording.js";
-import { MILLISECOND, type Micros } from "../../base/units/time.js";
+import { CHANGES_MAX, type Changes } from "../../base/playback/recording.ts";
+import { MILLISECOND, type Micros } from "../../base/units/time.ts";
 
 /** The time and the size limit that all tables of one recording share. */
 export class RecordingClock {

@@ -1,6 +1,6 @@
 /** Records the processes of the control plane, their leaders, and etcd's quorum. */
-import { present } from "../../base/assert.js";
-import { hasTrait } from "../../base/failures/failure-kinds.js";
+import { present } from "../../base/assert.ts";
+import { hasTrait } from "../../base/failures/failure-kinds.ts";
 import type {
   EtcdState,
   ProcessKind,
@@ -8,13 +8,13 @@ import type {
   RecordedFailure,
   RecordedProcess,
   Recording,
-} from "../../base/playback/recording.js";
-import type { ClusterCore } from "../core.js";
-import type { EtcdMembers } from "../etcd/etcd.js";
-import type { Model } from "../model/model.js";
-import { centreAt, clusterAt, locationName, nodeAt } from "../network/rules/locations.js";
-import type { LeaderOf } from "../observer.js";
-import { ChangeWriter, type RecordingClock } from "./change-writer.js";
+} from "../../base/playback/recording.ts";
+import type { ClusterCore } from "../core.ts";
+import type { EtcdMembers } from "../etcd/etcd.ts";
+import type { Model } from "../model/model.ts";
+import { centreAt, clusterAt, locationName, nodeAt } from "../network/rules/locations.ts";
+import type { LeaderOf } from "../observer.ts";
+import { ChangeWriter, type RecordingClock } from "./change-writer.ts";
 
 const COMPONENTS = {
   etcdMember: "etcd",

@@ -1,12 +1,12 @@
 /** Records the centres, the links between them and the nodes. */
-import type { LinkState, NodeState, RecordedLink, States } from "../../base/playback/recording.js";
-import { MILLISECOND } from "../../base/units/time.js";
-import { mean } from "../../engine/variates.js";
-import type { ClusterCore } from "../core.js";
-import type { Kubelets } from "../kubelets/kubelet.js";
-import type { NetworkState } from "../network/network.js";
-import { detourText } from "../network/reroutings.js";
-import { ChangeWriter, type RecordingClock, rounded } from "./change-writer.js";
+import type { LinkState, NodeState, RecordedLink, States } from "../../base/playback/recording.ts";
+import { MILLISECOND } from "../../base/units/time.ts";
+import { mean } from "../../engine/variates.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Kubelets } from "../kubelets/kubelet.ts";
+import type { NetworkState } from "../network/network.ts";
+import { detourText } from "../network/reroutings.ts";
+import { ChangeWriter, type RecordingClock, rounded } from "./change-writer.ts";
 
 const HEALTHY_NODE: NodeState = { machine: "up", ready: "True", isCordoned: false, isEvicting: false };
 const ABSENT_NODE: NodeState = { ...HEALTHY_NODE, machine: "down", ready: "absent" };

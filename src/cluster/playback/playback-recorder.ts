@@ -3,9 +3,9 @@
  * the other components and schedules no events, so a run has the same results with and without it.
  */
 
-import { present } from "../../base/assert.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
-import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
+import { present } from "../../base/assert.ts";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import type { PendingReasons } from "../../base/metrics/pending-reasons.ts";
 import {
   type LogEntry,
   linkName,
@@ -13,27 +13,27 @@ import {
   type RecordedFailure,
   type RecordedTarget,
   type Recording,
-} from "../../base/playback/recording.js";
-import { SECOND } from "../../base/units/time.js";
-import { amountOf } from "../../policies/framework/pod-requests.js";
-import type { Applications } from "../applications/applications.js";
-import type { ClusterCore } from "../core.js";
-import type { EtcdMembers } from "../etcd/etcd.js";
-import { nameOf } from "../failures/failure-targets.js";
-import { providerOutageAfter } from "../failures/provider-api.js";
-import type { Load } from "../load/load.js";
-import type { Model } from "../model/model.js";
-import type { NetworkState } from "../network/network.js";
-import type { ClusterRecorder } from "../results/recorder.js";
-import type { PodRecord, Writable } from "../store/records.js";
-import type { ServingPods } from "../traffic/endpoints.js";
-import type { Traffic } from "../traffic/traffic.js";
-import { ChangeWriter, DistinctValues, RecordingClock } from "./change-writer.js";
-import { ControlPlaneChanges, ControlPlaneTables, kindOf } from "./control-plane-changes.js";
-import { InfrastructureChanges, type NodeKubelets } from "./infrastructure-changes.js";
-import { PodChanges } from "./pod-changes.js";
-import { StoreChanges } from "./store-changes.js";
-import { TrafficChanges } from "./traffic-changes.js";
+} from "../../base/playback/recording.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { amountOf } from "../../policies/framework/pod-requests.ts";
+import type { Applications } from "../applications/applications.ts";
+import type { ClusterCore } from "../core.ts";
+import type { EtcdMembers } from "../etcd/etcd.ts";
+import { nameOf } from "../failures/failure-targets.ts";
+import { providerOutageAfter } from "../failures/provider-api.ts";
+import type { Load } from "../load/load.ts";
+import type { Model } from "../model/model.ts";
+import type { NetworkState } from "../network/network.ts";
+import type { ClusterRecorder } from "../results/recorder.ts";
+import type { PodRecord, Writable } from "../store/records.ts";
+import type { ServingPods } from "../traffic/endpoints.ts";
+import type { Traffic } from "../traffic/traffic.ts";
+import { ChangeWriter, DistinctValues, RecordingClock } from "./change-writer.ts";
+import { ControlPlaneChanges, ControlPlaneTables, kindOf } from "./control-plane-changes.ts";
+import { InfrastructureChanges, type NodeKubelets } from "./infrastructure-changes.ts";
+import { PodChanges } from "./pod-changes.ts";
+import { StoreChanges } from "./store-changes.ts";
+import { TrafficChanges } from "./traffic-changes.ts";
 
 /** What each cluster has for itself. */
 export interface ClusterParts {

@@ -1,20 +1,20 @@
 /** Records the pods and their workloads. */
-import { type PendingReasons, pendingReasonSet } from "../../base/metrics/pending-reasons.js";
+import { type PendingReasons, pendingReasonSet } from "../../base/metrics/pending-reasons.ts";
 import {
   POD_PHASES,
   type PodPhase,
   type PodState,
   type Recording,
   replicasSubject,
-} from "../../base/playback/recording.js";
-import { isTerminal, type PodSpec } from "../../kube/api/pods.js";
-import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
-import { scalableWorkloads } from "../requests/workload-replicas.js";
-import type { PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import type { ApiChange } from "../store/writes.js";
-import type { ServingPods } from "../traffic/endpoints.js";
-import { ChangeWriter, DistinctValues, type RecordingClock } from "./change-writer.js";
+} from "../../base/playback/recording.ts";
+import { isTerminal, type PodSpec } from "../../kube/api/pods.ts";
+import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.ts";
+import { scalableWorkloads } from "../requests/workload-replicas.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import type { ApiChange } from "../store/writes.ts";
+import type { ServingPods } from "../traffic/endpoints.ts";
+import { ChangeWriter, DistinctValues, type RecordingClock } from "./change-writer.ts";
 
 interface Scalable {
   readonly workload: string;

@@ -1,9 +1,9 @@
 /** Records the members of the external services and of replicated storage. */
-import type { ReplicaGroup, States, StoreMember } from "../../base/playback/recording.js";
-import type { Member } from "../applications/members.js";
-import type { PlacedStore } from "../applications/placed-store.js";
-import type { PlacedStores } from "../applications/placed-stores.js";
-import { ChangeWriter, DistinctValues, type RecordingClock } from "./change-writer.js";
+import type { ReplicaGroup, States, StoreMember } from "../../base/playback/recording.ts";
+import type { Member } from "../applications/members.ts";
+import type { PlacedStore } from "../applications/placed-store.ts";
+import type { PlacedStores } from "../applications/placed-stores.ts";
+import { ChangeWriter, DistinctValues, type RecordingClock } from "./change-writer.ts";
 
 export class StoreChanges {
   readonly names = new DistinctValues<string>();

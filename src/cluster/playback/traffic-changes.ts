@@ -1,9 +1,9 @@
 /** Records the success rate of each Service, and at which centres user requests enter and fail. */
-import type { RecordedService, TrafficState } from "../../base/playback/recording.js";
-import type { ClusterCore } from "../core.js";
-import type { Load } from "../load/load.js";
-import type { Traffic } from "../traffic/traffic.js";
-import { ChangeWriter, type RecordingClock, rounded } from "./change-writer.js";
+import type { RecordedService, TrafficState } from "../../base/playback/recording.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Load } from "../load/load.ts";
+import type { Traffic } from "../traffic/traffic.ts";
+import { ChangeWriter, type RecordingClock, rounded } from "./change-writer.ts";
 
 /** In requests per second. The lists have an entry for each centre. */
 interface Flow {

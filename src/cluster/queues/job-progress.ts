@@ -1,6 +1,6 @@
 /** What Kueue reads from the status of a Job (pkg/controller/jobs/job). */
-import { isActive } from "../controllers/pods.js";
-import type { JobRecord, PodRecord } from "../store/records.js";
+import { isActive } from "../controllers/pods.ts";
+import type { JobRecord, PodRecord } from "../store/records.ts";
 
 /** Returns the most pods that the Job can still run at once (Job.ReclaimablePods). */
 export function remainingPods({ completions, parallelism, succeeded }: JobRecord): number {

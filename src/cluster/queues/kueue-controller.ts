@@ -6,26 +6,26 @@
  * For a Job from a snapshot, the maximum execution time counts from the start of the run. If it was admitted in part
  * and is preempted, it asks for that part again.
  */
-import { present } from "../../base/assert.js";
-import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
-import { hasKueue } from "../../kube/api/kueue.js";
-import type { PodTemplate } from "../../kube/api/pods.js";
-import type { Job } from "../../kube/api/workloads.js";
-import { addInitialWorkloads, sequenceUid } from "../../policies/kueue/initial-workloads.js";
+import { present } from "../../base/assert.ts";
+import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.ts";
+import { hasKueue } from "../../kube/api/kueue.ts";
+import type { PodTemplate } from "../../kube/api/pods.ts";
+import type { Job } from "../../kube/api/workloads.ts";
+import { addInitialWorkloads, sequenceUid } from "../../policies/kueue/initial-workloads.ts";
 import {
   admittedCompletions,
   type JobRequest,
   KueueJobs,
   maxExecutionSeconds,
-} from "../../policies/kueue/jobs.js";
-import { Kueue } from "../../policies/kueue/kueue.js";
-import type { Workload } from "../../policies/kueue/types.js";
-import { isActive } from "../controllers/pods.js";
-import type { ApiClient, ClusterCore, Controller } from "../core.js";
-import type { JobRecord } from "../store/records.js";
-import type { ApiChange, ApiWrite } from "../store/writes.js";
-import { JobReadiness, remainingPods } from "./job-progress.js";
-import { QueueResults } from "./queue-results.js";
+} from "../../policies/kueue/jobs.ts";
+import { Kueue } from "../../policies/kueue/kueue.ts";
+import type { Workload } from "../../policies/kueue/types.ts";
+import { isActive } from "../controllers/pods.ts";
+import type { ApiClient, ClusterCore, Controller } from "../core.ts";
+import type { JobRecord } from "../store/records.ts";
+import type { ApiChange, ApiWrite } from "../store/writes.ts";
+import { JobReadiness, remainingPods } from "./job-progress.ts";
+import { QueueResults } from "./queue-results.ts";
 
 /** The defaults of `clientConnection` in Kueue's Configuration. */
 const CLIENT_QPS = 300;

@@ -1,13 +1,13 @@
 /** Measures the waits and the quota usage of each ClusterQueue after the warm-up. */
-import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import type { QueuePreemptions, QueueRow } from "../../base/metrics/queues.js";
-import { counted } from "../../base/text-table.js";
-import { meanOf } from "../../base/units/lists.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { whyWaiting } from "../../policies/kueue/explain.js";
-import type { Kueue, Preemption } from "../../policies/kueue/kueue.js";
-import type { Queue, Workload } from "../../policies/kueue/types.js";
-import type { ClusterCore } from "../core.js";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.ts";
+import type { QueuePreemptions, QueueRow } from "../../base/metrics/queues.ts";
+import { counted } from "../../base/text-table.ts";
+import { meanOf } from "../../base/units/lists.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { whyWaiting } from "../../policies/kueue/explain.ts";
+import type { Kueue, Preemption } from "../../policies/kueue/kueue.ts";
+import type { Queue, Workload } from "../../policies/kueue/types.ts";
+import type { ClusterCore } from "../core.ts";
 
 /** If more than this fraction of the Workloads still waits at the end, the mean wait is only a lower bound. */
 const WAITING_FRACTION_MAX = 0.1;

@@ -1,9 +1,9 @@
 /** Adds to the causes of an overload what the workload's HorizontalPodAutoscaler did meanwhile. */
-import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
-import type { CauseRow } from "../../base/metrics/causes.js";
-import { durationText } from "../../base/units/duration-text.js";
-import type { Micros } from "../../base/units/time.js";
-import type { AutoscalerState, HorizontalController } from "../autoscaling/horizontal.js";
+import type { CauseKindName } from "../../base/metrics/cause-kinds.ts";
+import type { CauseRow } from "../../base/metrics/causes.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { AutoscalerState, HorizontalController } from "../autoscaling/horizontal.ts";
 
 const OVERLOADS: ReadonlySet<CauseKindName> = new Set([
   "overloaded",

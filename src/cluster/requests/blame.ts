@@ -1,6 +1,6 @@
 /** Splits failed requests between their causes. */
-import type { Cause } from "../../base/metrics/causes.js";
-import type { ClusterModel } from "../model/clusters.js";
+import type { Cause } from "../../base/metrics/causes.ts";
+import type { ClusterModel } from "../model/clusters.ts";
 
 interface WeightedCause {
   readonly cause: Cause;

@@ -1,12 +1,12 @@
 /** Names the store and the link, for requests that fail or are slow because they wait for a commit. */
-import type { Cause } from "../../base/metrics/causes.js";
-import { CAUSES } from "../../base/metrics/conditions.js";
-import { storageCause } from "../../base/metrics/storage-faults.js";
-import type { Commit } from "../applications/commit.js";
-import type { WritePart } from "../applications/rules/write-plan.js";
-import type { ClusterCore } from "../core.js";
-import { Blame } from "./blame.js";
-import { commitFacts } from "./commit-facts.js";
+import type { Cause } from "../../base/metrics/causes.ts";
+import { CAUSES } from "../../base/metrics/conditions.ts";
+import { storageCause } from "../../base/metrics/storage-faults.ts";
+import type { Commit } from "../applications/commit.ts";
+import type { WritePart } from "../applications/rules/write-plan.ts";
+import type { ClusterCore } from "../core.ts";
+import { Blame } from "./blame.ts";
+import { commitFacts } from "./commit-facts.ts";
 
 /** Explains the commit's `failureRate`. */
 export function whyCommitFails(commit: Commit, core: ClusterCore): Blame {

@@ -1,15 +1,15 @@
 /** Finds out which member makes a commit slow, and whether the store could do without it. */
 
-import type { CommitFacts } from "../../base/metrics/cause-facts.js";
-import { isPlacedStore } from "../../base/metrics/subject.js";
-import { clusterOfCentre } from "../../topology/topology.js";
-import type { Commit } from "../applications/commit.js";
-import { type ApplicationModel, ROLES } from "../applications/rules/model.js";
-import { storeRulesOf } from "../applications/rules/places.js";
-import { procedureOf } from "../applications/rules/procedures.js";
-import { majorityOf } from "../applications/rules/quorum.js";
-import { canPerform } from "../applications/rules/recovery-steps.js";
-import type { ClusterCore } from "../core.js";
+import type { CommitFacts } from "../../base/metrics/cause-facts.ts";
+import { isPlacedStore } from "../../base/metrics/subject.ts";
+import { clusterOfCentre } from "../../topology/topology.ts";
+import type { Commit } from "../applications/commit.ts";
+import { type ApplicationModel, ROLES } from "../applications/rules/model.ts";
+import { storeRulesOf } from "../applications/rules/places.ts";
+import { procedureOf } from "../applications/rules/procedures.ts";
+import { majorityOf } from "../applications/rules/quorum.ts";
+import { canPerform } from "../applications/rules/recovery-steps.ts";
+import type { ClusterCore } from "../core.ts";
 
 /** A commit is replaced whenever a path changes. */
 const known = new WeakMap<Commit, CommitFacts>();

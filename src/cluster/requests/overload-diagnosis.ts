@@ -2,13 +2,13 @@
  * Explains requests that were refused or timed out in a pod's queue. The question is whether the workload
  * would have coped with all its replicas: if so, the blame goes to whatever took the missing ones.
  */
-import type { Cause } from "../../base/metrics/causes.js";
-import type { Commit } from "../applications/commit.js";
-import type { ClusterCore } from "../core.js";
-import type { PodRecord } from "../store/records.js";
-import { Blame, inCluster } from "./blame.js";
-import { whyCommitHolds } from "./commit-causes.js";
-import type { Losses } from "./pod-losses.js";
+import type { Cause } from "../../base/metrics/causes.ts";
+import type { Commit } from "../applications/commit.ts";
+import type { ClusterCore } from "../core.ts";
+import type { PodRecord } from "../store/records.ts";
+import { Blame, inCluster } from "./blame.ts";
+import { whyCommitHolds } from "./commit-causes.ts";
+import type { Losses } from "./pod-losses.ts";
 
 /** Below this utilisation, queueing is not the main reason for a timeout. */
 const BUSY_UTILISATION = 0.7;

@@ -1,8 +1,8 @@
 /** Tells on which side of a network partition the fault lies, because each side has other remedies. */
-import type { Partition } from "../../base/metrics/cause-facts.js";
-import { shortestRoute } from "../../topology/routing.js";
-import type { ClusterCore } from "../core.js";
-import { clusterAt } from "../network/rules/locations.js";
+import type { Partition } from "../../base/metrics/cause-facts.ts";
+import { shortestRoute } from "../../topology/routing.ts";
+import type { ClusterCore } from "../core.ts";
+import { clusterAt } from "../network/rules/locations.ts";
 
 /** `proxies` and `pods` are centres that do not reach each other. */
 export function partitionBetween(

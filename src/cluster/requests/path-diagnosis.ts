@@ -4,21 +4,21 @@
  * answers, so it is valid for one instant.
  */
 
-import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
-import type { Cause } from "../../base/metrics/causes.js";
-import { CAUSES } from "../../base/metrics/conditions.js";
-import { listText } from "../../base/words.js";
-import { clusterOfCentre } from "../../topology/topology.js";
-import { portsText } from "../container-network/rules/network-policies.js";
-import type { ClusterCore } from "../core.js";
-import type { Call } from "../discovery/discovery.js";
-import type { Unfound } from "../discovery/rules/model.js";
-import type { EntryLoss } from "../entry-points/entry-point-chain.js";
-import { clusterAround, isOnlyElsewhere } from "../model/clusters.js";
-import type { PodRecord } from "../store/records.js";
-import type { EndpointGroup } from "../traffic/endpoint-selection.js";
-import { IN_CLUSTER } from "../traffic/in-cluster-clients.js";
-import type { RequestOutcomes } from "../traffic/request-outcomes.js";
+import type { CauseKindName } from "../../base/metrics/cause-kinds.ts";
+import type { Cause } from "../../base/metrics/causes.ts";
+import { CAUSES } from "../../base/metrics/conditions.ts";
+import { listText } from "../../base/words.ts";
+import { clusterOfCentre } from "../../topology/topology.ts";
+import { portsText } from "../container-network/rules/network-policies.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Call } from "../discovery/discovery.ts";
+import type { Unfound } from "../discovery/rules/model.ts";
+import type { EntryLoss } from "../entry-points/entry-point-chain.ts";
+import { clusterAround, isOnlyElsewhere } from "../model/clusters.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { EndpointGroup } from "../traffic/endpoint-selection.ts";
+import { IN_CLUSTER } from "../traffic/in-cluster-clients.ts";
+import type { RequestOutcomes } from "../traffic/request-outcomes.ts";
 import {
   type Branch,
   type Client,
@@ -26,12 +26,12 @@ import {
   fractionAt,
   internalClient,
   NO_RETRY,
-} from "../traffic/request-path.js";
-import { dependsOnNode, readyEndpoints, type ServiceEndpoints } from "../traffic/rules/endpoint-choice.js";
-import { Blame, inCluster } from "./blame.js";
-import { whyCommitFails } from "./commit-causes.js";
-import { partitionBetween } from "./partition-sides.js";
-import type { Losses } from "./pod-losses.js";
+} from "../traffic/request-path.ts";
+import { dependsOnNode, readyEndpoints, type ServiceEndpoints } from "../traffic/rules/endpoint-choice.ts";
+import { Blame, inCluster } from "./blame.ts";
+import { whyCommitFails } from "./commit-causes.ts";
+import { partitionBetween } from "./partition-sides.ts";
+import type { Losses } from "./pod-losses.ts";
 
 /** The weight of a dead pod that a proxy avoids. It counts only if there is no other explanation. */
 const AVOIDED_WEIGHT = 1e-6;

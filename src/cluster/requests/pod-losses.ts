@@ -7,37 +7,37 @@
  * its own, such as an image that cannot be pulled, that problem takes over. Only pods behind a Service are
  * tracked.
  */
-import { hasTrait, targetsAtRisk } from "../../base/failures/failure-kinds.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
-import type { CauseFacts, Eviction } from "../../base/metrics/cause-facts.js";
-import type { CauseKindName, ImageWait } from "../../base/metrics/cause-kinds.js";
-import type { Cause } from "../../base/metrics/causes.js";
-import { CAUSES } from "../../base/metrics/conditions.js";
-import { type PendingReasons, pendingReasonText } from "../../base/metrics/pending-reasons.js";
-import type { PodProblem } from "../../base/metrics/state-facts.js";
-import { storageCause } from "../../base/metrics/storage-faults.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { MESHES } from "../../kube/api/meshes.js";
-import { faultText } from "../../kube/api/pod-faults.js";
-import { budgetLimitOf } from "../../kube/rules/disruption-budgets.js";
-import { CLUSTER_AUTOSCALER_REMOVAL, KARPENTER_REMOVAL } from "../autoscaling/node-removals.js";
-import { isActive } from "../controllers/pods.js";
-import type { ClusterCore } from "../core.js";
-import { nodesOf, podKey } from "../failures/failure-targets.js";
-import type { FailureModel } from "../model/failures.js";
-import type { ConditionFact } from "../observer.js";
-import type { PodRecord } from "../store/records.js";
-import type { ApiChange } from "../store/writes.js";
-import type { ServingPods } from "../traffic/endpoints.js";
-import { Blame } from "./blame.js";
-import { type TracedFailure, TracedFailures } from "./traced-failures.js";
+import { hasTrait, targetsAtRisk } from "../../base/failures/failure-kinds.ts";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import type { CauseFacts, Eviction } from "../../base/metrics/cause-facts.ts";
+import type { CauseKindName, ImageWait } from "../../base/metrics/cause-kinds.ts";
+import type { Cause } from "../../base/metrics/causes.ts";
+import { CAUSES } from "../../base/metrics/conditions.ts";
+import { type PendingReasons, pendingReasonText } from "../../base/metrics/pending-reasons.ts";
+import type { PodProblem } from "../../base/metrics/state-facts.ts";
+import { storageCause } from "../../base/metrics/storage-faults.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { MESHES } from "../../kube/api/meshes.ts";
+import { faultText } from "../../kube/api/pod-faults.ts";
+import { budgetLimitOf } from "../../kube/rules/disruption-budgets.ts";
+import { CLUSTER_AUTOSCALER_REMOVAL, KARPENTER_REMOVAL } from "../autoscaling/node-removals.ts";
+import { isActive } from "../controllers/pods.ts";
+import type { ClusterCore } from "../core.ts";
+import { nodesOf, podKey } from "../failures/failure-targets.ts";
+import type { FailureModel } from "../model/failures.ts";
+import type { ConditionFact } from "../observer.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ApiChange } from "../store/writes.ts";
+import type { ServingPods } from "../traffic/endpoints.ts";
+import { Blame } from "./blame.ts";
+import { type TracedFailure, TracedFailures } from "./traced-failures.ts";
 import {
   isOutdated,
   type ReplicaSpec,
   scalableWorkloads,
   surgeOf,
   withoutBrokenSurge,
-} from "./workload-replicas.js";
+} from "./workload-replicas.ts";
 
 /** A cause without the parts that depend on the requests. */
 type PodLossCause = Omit<Cause, "object" | "effect" | "via">;

@@ -3,12 +3,12 @@
  * reports the outcomes of each span of time, together with the causes of the failures. The metrics, the lost
  * requests of each failure, the conditions and causes.csv are all derived from these counts, so they agree.
  */
-import type { CauseRow, RequestTotals } from "../../base/metrics/causes.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { Writable } from "../store/records.js";
-import { Blame } from "./blame.js";
-import type { OutcomeCounts, SuccessHistory } from "./success-history.js";
-import type { TracedFailures } from "./traced-failures.js";
+import type { CauseRow, RequestTotals } from "../../base/metrics/causes.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { Writable } from "../store/records.ts";
+import { Blame } from "./blame.ts";
+import type { OutcomeCounts, SuccessHistory } from "./success-history.ts";
+import type { TracedFailures } from "./traced-failures.ts";
 
 /** A row of causes.csv continues across pauses of up to this length. */
 const PAUSE_MAX_US = 10 * SECOND;

@@ -1,11 +1,11 @@
 /** Holds the request counts of every Service with traffic, and what is needed to explain their failures. */
-import { fail } from "../../base/assert.js";
-import type { ClusterCore } from "../core.js";
-import type { RequestOutcomes } from "../traffic/request-outcomes.js";
-import { PathDiagnosis } from "./path-diagnosis.js";
-import type { Losses } from "./pod-losses.js";
-import { RequestCounts } from "./request-counts.js";
-import { workloadsBehind } from "./workload-replicas.js";
+import { fail } from "../../base/assert.ts";
+import type { ClusterCore } from "../core.ts";
+import type { RequestOutcomes } from "../traffic/request-outcomes.ts";
+import { PathDiagnosis } from "./path-diagnosis.ts";
+import type { Losses } from "./pod-losses.ts";
+import { RequestCounts } from "./request-counts.ts";
+import { workloadsBehind } from "./workload-replicas.ts";
 
 export class Requests {
   readonly losses: Losses;

@@ -1,5 +1,5 @@
 /** The success rate of user requests over time, and the calculations on it that several tables share. */
-import type { Micros } from "../../base/units/time.js";
+import type { Micros } from "../../base/units/time.ts";
 
 /** The requests that got their outcome in one period of a history. */
 export interface OutcomeCounts {

@@ -2,13 +2,13 @@
  * Links nodes and pods to the failures that were injected into them. Any other cause gets its failure from paired runs
  * (../attribution).
  */
-import { type FailureKindName, hasTrait } from "../../base/failures/failure-kinds.js";
-import { occurrenceName } from "../../base/failures/occurrence-names.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
-import type { Micros } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import { nameOf } from "../failures/failure-targets.js";
-import type { FailureModel } from "../model/failures.js";
+import { type FailureKindName, hasTrait } from "../../base/failures/failure-kinds.ts";
+import { occurrenceName } from "../../base/failures/occurrence-names.ts";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import { nameOf } from "../failures/failure-targets.ts";
+import type { FailureModel } from "../model/failures.ts";
 
 /** A place is described by the names of at most this many targets. */
 const NAMES_MAX = 3;

@@ -1,8 +1,8 @@
 /** Finds the workloads behind a Service, and reads what their controllers want. */
-import type { Labels } from "../../kube/api/metadata.js";
-import { statefulPodLabels, statefulPodName } from "../../kube/rules/desired-pods.js";
-import type { DeploymentRecord, PodRecord, StatefulSetRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
+import type { Labels } from "../../kube/api/metadata.ts";
+import { statefulPodLabels, statefulPodName } from "../../kube/rules/desired-pods.ts";
+import type { DeploymentRecord, PodRecord, StatefulSetRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
 
 /** Returns the workloads whose pods the Service selects, or its store outside the cluster. */
 export function workloadsBehind(store: ClusterStore, service: number): string[] {

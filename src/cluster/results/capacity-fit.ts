@@ -5,12 +5,12 @@
  * with all workloads that are confined to them, and all usable nodes with all workloads. The result is an upper bound,
  * because it ignores how pods of several sizes pack, and the rules between pods.
  */
-import type { Bottleneck, CapacityFit } from "../../base/metrics/remaining-capacity.js";
-import { sumOf } from "../../base/units/lists.js";
-import type { PodSpec } from "../../kube/api/pods.js";
-import { untoleratedTaints } from "../../kube/api/tolerations.js";
-import { compileRequiredNodeAffinity } from "../../policies/framework/node-selector.js";
-import type { TopologyNode } from "../../topology/topology.js";
+import type { Bottleneck, CapacityFit } from "../../base/metrics/remaining-capacity.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
+import { untoleratedTaints } from "../../kube/api/tolerations.ts";
+import { compileRequiredNodeAffinity } from "../../policies/framework/node-selector.ts";
+import type { TopologyNode } from "../../topology/topology.ts";
 
 /** In millicores and bytes. */
 export type Amounts = Readonly<Record<"cpu" | "memory", number>>;

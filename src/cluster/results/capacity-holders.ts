@@ -1,18 +1,18 @@
 /** Finds the owner whose pods hold the resource that a Pending pod lacks, or have put its nodes under pressure. */
-import type { Shortage } from "../../base/metrics/cause-facts.js";
-import type { ConditionFacts } from "../../base/metrics/conditions.js";
-import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
-import type { CapacityHolder } from "../../base/metrics/state-facts.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { MINUTE, type Micros } from "../../base/units/time.js";
-import { amountOf, podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
-import type { TopologyNode } from "../../topology/topology.js";
-import type { Model } from "../model/model.js";
-import { workloadsBehind } from "../model/request-rates.js";
-import { cronJobsByJob } from "../model/workload.js";
-import type { PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import { Placements } from "./placement.js";
+import type { Shortage } from "../../base/metrics/cause-facts.ts";
+import type { ConditionFacts } from "../../base/metrics/conditions.ts";
+import type { PendingReasons } from "../../base/metrics/pending-reasons.ts";
+import type { CapacityHolder } from "../../base/metrics/state-facts.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { MINUTE, type Micros } from "../../base/units/time.ts";
+import { amountOf, podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.ts";
+import type { TopologyNode } from "../../topology/topology.ts";
+import type { Model } from "../model/model.ts";
+import { workloadsBehind } from "../model/request-rates.ts";
+import { cronJobsByJob } from "../model/workload.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import { Placements } from "./placement.ts";
 
 /** An owner stands out if it has this fraction of all requests. */
 const HOLDER_MIN_FRACTION = 0.5;

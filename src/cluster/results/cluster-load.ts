@@ -5,14 +5,14 @@
  * lost, or that the users have left, goes to the others that have the workload. There, their replicas limit it as well
  * as their nodes.
  */
-import type { Bottleneck } from "../../base/metrics/remaining-capacity.js";
-import type { PodSpec } from "../../kube/api/pods.js";
-import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { Model } from "../model/model.js";
-import { scalableWorkloads } from "../requests/workload-replicas.js";
-import type { DeploymentRecord, PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import { neededPods } from "./lost-clusters.js";
+import type { Bottleneck } from "../../base/metrics/remaining-capacity.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { Model } from "../model/model.ts";
+import { scalableWorkloads } from "../requests/workload-replicas.ts";
+import type { DeploymentRecord, PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import { neededPods } from "./lost-clusters.ts";
 
 /** The pods of a workload just before the failure, and the other workloads behind its Services. */
 export interface WorkloadLoad {

@@ -1,12 +1,12 @@
 /** Follows which clusters the users of each Service enter, whether a failure, a rollout or an operator moves them. */
-import type { ServiceUse } from "../../base/metrics/replication.js";
-import type { ClusterCore } from "../core.js";
-import { clustersOf } from "../model/clusters.js";
-import { scalableWorkloads, workloadsBehind } from "../requests/workload-replicas.js";
-import type { Traffic } from "../traffic/traffic.js";
-import { fractionOf } from "./create-recorder.js";
-import { withCallees } from "./dependencies.js";
-import { IN_USE_FRACTION_MIN } from "./remaining-capacity.js";
+import type { ServiceUse } from "../../base/metrics/replication.ts";
+import type { ClusterCore } from "../core.ts";
+import { clustersOf } from "../model/clusters.ts";
+import { scalableWorkloads, workloadsBehind } from "../requests/workload-replicas.ts";
+import type { Traffic } from "../traffic/traffic.ts";
+import { fractionOf } from "./create-recorder.ts";
+import { withCallees } from "./dependencies.ts";
+import { IN_USE_FRACTION_MIN } from "./remaining-capacity.ts";
 
 /** Returns a record by Service, which is updated as the run advances. */
 export function followClusterUse({ model, store, sim }: ClusterCore, traffic: Traffic) {

@@ -1,16 +1,16 @@
 /** Derives from the active failures why etcd, the controller manager or the scheduler has no leader. */
 
-import { type FailureKindName, hasTrait } from "../../base/failures/failure-kinds.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
-import type { ConditionCause, ConditionRow } from "../../base/metrics/conditions.js";
-import type { Micros } from "../../base/units/time.js";
-import { leaderlessReason } from "../../etcd/leaderless.js";
-import { locationsOf } from "../failures/failure-targets.js";
-import type { Model } from "../model/model.js";
-import { locationName, nodeAt } from "../network/rules/locations.js";
-import type { LeaderOf } from "../observer.js";
-import type { ActiveFailure } from "./failed-nodes.js";
-import { formatNames } from "./waiting-owners.js";
+import { type FailureKindName, hasTrait } from "../../base/failures/failure-kinds.ts";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import type { ConditionCause, ConditionRow } from "../../base/metrics/conditions.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { leaderlessReason } from "../../etcd/leaderless.ts";
+import { locationsOf } from "../failures/failure-targets.ts";
+import type { Model } from "../model/model.ts";
+import { locationName, nodeAt } from "../network/rules/locations.ts";
+import type { LeaderOf } from "../observer.ts";
+import type { ActiveFailure } from "./failed-nodes.ts";
+import { formatNames } from "./waiting-owners.ts";
 
 /** Returns why etcd has no leader. `voters` are its voting members. */
 export function whyEtcdHasNoLeader(

@@ -1,17 +1,17 @@
 /** Reports Pending pods, and the pods on failed nodes that have not been replaced by the end of the run. */
 
-import type { ConditionCause, ConditionRow } from "../../base/metrics/conditions.js";
-import { NO_REASONS, pendingReasonSet, pendingReasonText } from "../../base/metrics/pending-reasons.js";
-import type { Micros } from "../../base/units/time.js";
-import { isTerminal } from "../../kube/api/pods.js";
-import type { Model } from "../model/model.js";
-import { zoneState } from "../nodes/zone-disruption.js";
-import type { PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import type { CapacityHolders } from "./capacity-holders.js";
-import type { FailedNodes } from "./failed-nodes.js";
-import type { Rejection } from "./pod-waits.js";
-import { nodesOfPods, REPORT_MIN_US, waitsForOldPod } from "./waiting-owners.js";
+import type { ConditionCause, ConditionRow } from "../../base/metrics/conditions.ts";
+import { NO_REASONS, pendingReasonSet, pendingReasonText } from "../../base/metrics/pending-reasons.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { isTerminal } from "../../kube/api/pods.ts";
+import type { Model } from "../model/model.ts";
+import { zoneState } from "../nodes/zone-disruption.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import type { CapacityHolders } from "./capacity-holders.ts";
+import type { FailedNodes } from "./failed-nodes.ts";
+import type { Rejection } from "./pod-waits.ts";
+import { nodesOfPods, REPORT_MIN_US, waitsForOldPod } from "./waiting-owners.ts";
 
 /**
  * Returns one row for each workload and reason for which pods are stuck. `hasNoControllers` is true if the

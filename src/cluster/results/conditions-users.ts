@@ -1,11 +1,11 @@
 /** The conditions that concern user requests. They are derived from the request counts. */
-import type { CauseRow } from "../../base/metrics/causes.js";
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { formatDuration, type Micros } from "../../base/units/time.js";
-import type { Model } from "../model/model.js";
-import { failedFraction, type SuccessHistory } from "../requests/success-history.js";
-import type { ClusterStore } from "../store/store.js";
-import { laterServicesOf } from "./later-services.js";
+import type { CauseRow } from "../../base/metrics/causes.ts";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import { formatDuration, type Micros } from "../../base/units/time.ts";
+import type { Model } from "../model/model.ts";
+import { failedFraction, type SuccessHistory } from "../requests/success-history.ts";
+import type { ClusterStore } from "../store/store.ts";
+import { laterServicesOf } from "./later-services.ts";
 
 /**
  * Reports whether requests still failed when the warm-up ended, and whether they were failing at the end of the

@@ -3,41 +3,41 @@
  * those that remain.
  */
 
-import type { Shortage } from "../../base/metrics/cause-facts.js";
-import type { ConditionCause, ConditionRow } from "../../base/metrics/conditions.js";
-import { isQuorumOutage } from "../../base/metrics/conditions.js";
-import { isPlacedStore } from "../../base/metrics/subject.js";
-import { waitOfCondition } from "../../base/metrics/wait-reasons.js";
-import type { Micros } from "../../base/units/time.js";
-import { LEADERLESS_MIN_US } from "../../etcd/leaderless.js";
-import type { Model } from "../model/model.js";
-import { cronJobsByJob } from "../model/workload.js";
-import { locationName } from "../network/rules/locations.js";
-import type { ConditionFact, LeaderOf } from "../observer.js";
-import type { SuccessHistory } from "../requests/success-history.js";
-import type { NodeReady } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import { CapacityHolders } from "./capacity-holders.js";
+import type { Shortage } from "../../base/metrics/cause-facts.ts";
+import type { ConditionCause, ConditionRow } from "../../base/metrics/conditions.ts";
+import { isQuorumOutage } from "../../base/metrics/conditions.ts";
+import { isPlacedStore } from "../../base/metrics/subject.ts";
+import { waitOfCondition } from "../../base/metrics/wait-reasons.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { LEADERLESS_MIN_US } from "../../etcd/leaderless.ts";
+import type { Model } from "../model/model.ts";
+import { cronJobsByJob } from "../model/workload.ts";
+import { locationName } from "../network/rules/locations.ts";
+import type { ConditionFact, LeaderOf } from "../observer.ts";
+import type { SuccessHistory } from "../requests/success-history.ts";
+import type { NodeReady } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import { CapacityHolders } from "./capacity-holders.ts";
 import {
   leaderlessRow,
   lostProcessRows,
   whyComponentHasNoLeader,
   whyEtcdHasNoLeader,
-} from "./conditions-leaders.js";
-import { latePodRows, waitingPodRows } from "./conditions-pods.js";
-import { failingServiceRows } from "./conditions-users.js";
-import { failedJobRows } from "./failed-jobs.js";
-import type { FailedNodes } from "./failed-nodes.js";
-import { gracePeriodsOf } from "./grace-periods.js";
-import { LeaderGaps } from "./leader-gaps.js";
-import { missedRunRows } from "./missed-runs.js";
-import { PodProblems } from "./pod-problems.js";
-import { PodWaits } from "./pod-waits.js";
-import { preemptionRows } from "./preemptions.js";
-import { RolloutTracker, withDeadlineWaits } from "./rollout-progress.js";
-import { unprobedRows } from "./unprobed.js";
-import { WaitLog } from "./wait-log.js";
-import { blockedJobRows, delayedReplacementRows, REPORT_MIN_US } from "./waiting-owners.js";
+} from "./conditions-leaders.ts";
+import { latePodRows, waitingPodRows } from "./conditions-pods.ts";
+import { failingServiceRows } from "./conditions-users.ts";
+import { failedJobRows } from "./failed-jobs.ts";
+import type { FailedNodes } from "./failed-nodes.ts";
+import { gracePeriodsOf } from "./grace-periods.ts";
+import { LeaderGaps } from "./leader-gaps.ts";
+import { missedRunRows } from "./missed-runs.ts";
+import { PodProblems } from "./pod-problems.ts";
+import { PodWaits } from "./pod-waits.ts";
+import { preemptionRows } from "./preemptions.ts";
+import { RolloutTracker, withDeadlineWaits } from "./rollout-progress.ts";
+import { unprobedRows } from "./unprobed.ts";
+import { WaitLog } from "./wait-log.ts";
+import { blockedJobRows, delayedReplacementRows, REPORT_MIN_US } from "./waiting-owners.ts";
 
 /** These conditions are reported regardless of their duration. */
 const ALWAYS_REPORTED: ReadonlySet<ConditionRow["condition"]> = new Set([

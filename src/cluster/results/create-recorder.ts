@@ -1,14 +1,14 @@
 /** Builds the recorder of a run and connects it to the component that simulates user requests. */
 
-import { clusterOfCentre } from "../../topology/topology.js";
-import type { HorizontalController } from "../autoscaling/horizontal.js";
-import type { ClusterCore } from "../core.js";
-import type { Load } from "../load/load.js";
-import type { Model } from "../model/model.js";
-import { AutoscalerNotes } from "../requests/autoscaler-notes.js";
-import type { Traffic } from "../traffic/traffic.js";
-import { ClusterRecorder } from "./recorder.js";
-import { SuccessRates } from "./recorder-users.js";
+import { clusterOfCentre } from "../../topology/topology.ts";
+import type { HorizontalController } from "../autoscaling/horizontal.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Load } from "../load/load.ts";
+import type { Model } from "../model/model.ts";
+import { AutoscalerNotes } from "../requests/autoscaler-notes.ts";
+import type { Traffic } from "../traffic/traffic.ts";
+import { ClusterRecorder } from "./recorder.ts";
+import { SuccessRates } from "./recorder-users.ts";
 
 /**
  * With a load model, pods can be overloaded, so the outcomes of requests come from `load` instead of `traffic`.

@@ -3,17 +3,17 @@
  * while a majority of its voters runs. The few seconds that an election takes are ignored.
  */
 
-import { present } from "../../base/assert.js";
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import type { Measurement } from "../../base/metrics/metric-table.js";
-import type { Micros } from "../../base/units/time.js";
-import { majority } from "../../raft/quorum.js";
-import type { CentreStore } from "../applications/centre-store.js";
-import { WriteLog } from "../applications/write-log.js";
-import type { ClusterCore } from "../core.js";
-import type { DataModel } from "../model/data.js";
-import { withVolumeLosses } from "../volumes/volume-losses.js";
-import { type DataResults, PrimaryLosses } from "./data-loss.js";
+import { present } from "../../base/assert.ts";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import type { Measurement } from "../../base/metrics/metric-table.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { majority } from "../../raft/quorum.ts";
+import type { CentreStore } from "../applications/centre-store.ts";
+import { WriteLog } from "../applications/write-log.ts";
+import type { ClusterCore } from "../core.ts";
+import type { DataModel } from "../model/data.ts";
+import { withVolumeLosses } from "../volumes/volume-losses.ts";
+import { type DataResults, PrimaryLosses } from "./data-loss.ts";
 
 interface EtcdRecoveries {
   isRecovered(): boolean;

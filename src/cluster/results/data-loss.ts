@@ -1,12 +1,12 @@
 /** Turns the losses of a store's acknowledged writes into metrics and conditions. */
 
-import { assert, present } from "../../base/assert.js";
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { isNoCleanCopy, type NoCleanCopy } from "../../base/metrics/damage-facts.js";
-import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { Topology } from "../../topology/topology.js";
-import type { DataModel } from "../model/data.js";
+import { assert, present } from "../../base/assert.ts";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import { isNoCleanCopy, type NoCleanCopy } from "../../base/metrics/damage-facts.ts";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { Topology } from "../../topology/topology.ts";
+import type { DataModel } from "../model/data.ts";
 
 /** One loss of the primary. */
 export interface DataLoss {

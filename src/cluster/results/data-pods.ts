@@ -1,10 +1,10 @@
 /** Lists where pods ran. The summary of a run, which has no table of pods, keeps these lists. */
-import type { DataPod, FailureRow, WorkloadPods } from "../../base/metrics/replication.js";
-import { claimNameOf, podVolumesOf } from "../../policies/framework/volumes.js";
-import { instancesOf } from "../applications/rules/model.js";
-import type { Cluster } from "../cluster.js";
-import type { Model } from "../model/model.js";
-import type { PodRecord } from "../store/records.js";
+import type { DataPod, FailureRow, WorkloadPods } from "../../base/metrics/replication.ts";
+import { claimNameOf, podVolumesOf } from "../../policies/framework/volumes.ts";
+import { instancesOf } from "../applications/rules/model.ts";
+import type { Cluster } from "../cluster.ts";
+import type { Model } from "../model/model.ts";
+import type { PodRecord } from "../store/records.ts";
 
 /** `model` is that of the whole scenario, which can have several clusters. */
 export function dataPodsOf(model: Model, cluster: Cluster): DataPod[] {

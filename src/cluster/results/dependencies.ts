@@ -1,6 +1,6 @@
-import type { Model } from "../model/model.js";
-import { workloadsBehind } from "../requests/workload-replicas.js";
-import type { ClusterStore } from "../store/store.js";
+import type { Model } from "../model/model.ts";
+import { workloadsBehind } from "../requests/workload-replicas.ts";
+import type { ClusterStore } from "../store/store.ts";
 
 /** Returns the workloads behind each Service that users or other workloads call. */
 export function backendsInUse({ traffic, discovery }: Model, store: ClusterStore): string[][] {

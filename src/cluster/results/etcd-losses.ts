@@ -3,14 +3,14 @@
  * all that the former members accept afterwards, as a second quorum.
  */
 
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { listText } from "../../base/words.js";
-import type { ClusterCore } from "../core.js";
-import type { EtcdMembers } from "../etcd/etcd.js";
-import type { LostWrites } from "../etcd/etcd-membership.js";
-import { centreAt, locationName } from "../network/rules/locations.js";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { listText } from "../../base/words.ts";
+import type { ClusterCore } from "../core.ts";
+import type { EtcdMembers } from "../etcd/etcd.ts";
+import type { LostWrites } from "../etcd/etcd-membership.ts";
+import { centreAt, locationName } from "../network/rules/locations.ts";
 
 /** The least that a control plane writes: its scheduler and its controller manager each renew a Lease every 2 s. */
 const IDLE_WRITES_PER_SECOND = 1;

@@ -1,9 +1,9 @@
 /** Reports the Jobs that failed during the run. */
-import type { CauseName, ConditionRow } from "../../base/metrics/conditions.js";
-import type { Model } from "../model/model.js";
-import { cronJobsByJob } from "../model/workload.js";
-import type { JobRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
+import type { CauseName, ConditionRow } from "../../base/metrics/conditions.ts";
+import type { Model } from "../model/model.ts";
+import { cronJobsByJob } from "../model/workload.ts";
+import type { JobRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
 
 /** The Jobs of one CronJob or arrival stream share a row if they failed for the same cause. */
 export function failedJobRows(

@@ -1,11 +1,11 @@
 /** Says which failures are in effect and what they do to each node, whatever its status in the API. */
 
-import type { FailureTarget } from "../../base/failures/targets.js";
-import type { Micros } from "../../base/units/time.js";
-import type { FailureModel } from "../model/failures.js";
-import type { Model } from "../model/model.js";
-import type { PodRecord } from "../store/records.js";
-import { hasTaken, hasTraitOf, type Occurrence } from "./occurrence.js";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { FailureModel } from "../model/failures.ts";
+import type { Model } from "../model/model.ts";
+import type { PodRecord } from "../store/records.ts";
+import { hasTaken, hasTraitOf, type Occurrence } from "./occurrence.ts";
 
 export interface ActiveFailure {
   readonly model: FailureModel;

@@ -1,31 +1,31 @@
 /** Turns the tracked occurrences of failures into the rows of failures.csv, with their recovery breakdowns. */
 
-import { present } from "../../base/assert.js";
-import { occurrenceName } from "../../base/failures/occurrence-names.js";
-import { scopeText } from "../../base/failures/target-names.js";
-import { isMachine } from "../../base/failures/targets.js";
-import type { Milestone, StageSpan, UserStage } from "../../base/metrics/recovery-breakdown.js";
+import { present } from "../../base/assert.ts";
+import { occurrenceName } from "../../base/failures/occurrence-names.ts";
+import { scopeText } from "../../base/failures/target-names.ts";
+import { isMachine } from "../../base/failures/targets.ts";
+import type { Milestone, StageSpan, UserStage } from "../../base/metrics/recovery-breakdown.ts";
 import {
   type FailureRow,
   type InjectedFailure,
   STAGES,
   type StageName,
-} from "../../base/metrics/replication.js";
-import type { RunbookRun } from "../../base/metrics/runbooks.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { isStep } from "../../base/step-kinds.js";
-import type { Micros } from "../../base/units/time.js";
-import type { Suspect } from "../attribution/counterfactuals.js";
-import { RunBlame } from "../attribution/run-blame.js";
-import type { SuspectedStep } from "../attribution/step-trials.js";
-import { locationsOf, nameOf } from "../failures/failure-targets.js";
-import type { FailureModel } from "../model/failures.js";
-import type { Model } from "../model/model.js";
-import type { PairedRuns, UserRecord } from "../paired-runs.js";
-import { hasTraitOf, type Occurrence, repairedAfter, SETTLE_US } from "./occurrence.js";
-import type { FaultTimes } from "./recovery-causes.js";
-import { differingRecoveries, recoveryOf, slowestOf } from "./recovery-time.js";
-import type { WorkloadLoss } from "./workload-loss.js";
+} from "../../base/metrics/replication.ts";
+import type { RunbookRun } from "../../base/metrics/runbooks.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { isStep } from "../../base/step-kinds.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { Suspect } from "../attribution/counterfactuals.ts";
+import { RunBlame } from "../attribution/run-blame.ts";
+import type { SuspectedStep } from "../attribution/step-trials.ts";
+import { locationsOf, nameOf } from "../failures/failure-targets.ts";
+import type { FailureModel } from "../model/failures.ts";
+import type { Model } from "../model/model.ts";
+import type { PairedRuns, UserRecord } from "../paired-runs.ts";
+import { hasTraitOf, type Occurrence, repairedAfter, SETTLE_US } from "./occurrence.ts";
+import type { FaultTimes } from "./recovery-causes.ts";
+import { differingRecoveries, recoveryOf, slowestOf } from "./recovery-time.ts";
+import type { WorkloadLoss } from "./workload-loss.ts";
 
 export interface RowContext {
   readonly model: Model;

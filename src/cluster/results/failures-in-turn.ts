@@ -10,14 +10,14 @@
  * both share one outage.
  */
 
-import { failureNameOf } from "../../base/failures/occurrence-names.js";
-import type { Measurement } from "../../base/metrics/metric-table.js";
-import type { PartOfFailure } from "../../base/metrics/replication.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { Suspect } from "../attribution/counterfactuals.js";
-import type { RunBlame } from "../attribution/run-blame.js";
-import type { BlamedOutage, ServiceBlame } from "../attribution/service-blame.js";
-import { recoveryOf, slowestOf } from "./recovery-time.js";
+import { failureNameOf } from "../../base/failures/occurrence-names.ts";
+import type { Measurement } from "../../base/metrics/metric-table.ts";
+import type { PartOfFailure } from "../../base/metrics/replication.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { Suspect } from "../attribution/counterfactuals.ts";
+import type { RunBlame } from "../attribution/run-blame.ts";
+import type { BlamedOutage, ServiceBlame } from "../attribution/service-blame.ts";
+import { recoveryOf, slowestOf } from "./recovery-time.ts";
 
 /** The work grows with the cube of this number. A long run with more random failures keeps one RTO for all of them. */
 const OCCURRENCES_MAX = 32;

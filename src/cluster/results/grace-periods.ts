@@ -1,7 +1,7 @@
 /** Returns every node monitor grace period of the run: the initial ones and those that operators set later. */
-import type { Micros } from "../../base/units/time.js";
-import { clustersOf } from "../model/clusters.js";
-import type { Model } from "../model/model.js";
+import type { Micros } from "../../base/units/time.ts";
+import { clustersOf } from "../model/clusters.ts";
+import type { Model } from "../model/model.ts";
 
 export function gracePeriodsOf(model: Model): Micros[] {
   const changed = model.actors.flatMap(({ steps }) =>

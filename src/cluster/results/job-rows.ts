@@ -1,10 +1,10 @@
 /** Builds the rows of jobs.csv. */
-import type { JobAttempt, JobRow } from "../../base/metrics/replication.js";
-import type { Micros } from "../../base/units/time.js";
-import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
-import type { Model } from "../model/model.js";
-import type { PodRecord } from "../store/records.js";
-import { type JobOutcome, type Period, slowdownOf } from "./jobs.js";
+import type { JobAttempt, JobRow } from "../../base/metrics/replication.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.ts";
+import type { Model } from "../model/model.ts";
+import type { PodRecord } from "../store/records.ts";
+import { type JobOutcome, type Period, slowdownOf } from "./jobs.ts";
 
 /** Returns the rows in the order of submission. */
 export function jobRows(model: Model, outcomes: readonly JobOutcome[]): JobRow[] {

@@ -3,16 +3,16 @@
  * bare pod with a run time, which is how the tasks of a trace are replayed.
  */
 
-import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import { quantileSorted } from "../../base/metrics/quantiles.js";
-import { meanOf } from "../../base/units/lists.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { DURATION_ANNOTATION } from "../../kube/api/well-known.js";
-import { managedBy } from "../../kube/rules/workload-kinds.js";
-import type { Model } from "../model/model.js";
-import type { JobRecord, PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import { CENSORED_FRACTION_MAX, censoredFractionOf, sortedSeconds, type Wait } from "./waits.js";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.ts";
+import { quantileSorted } from "../../base/metrics/quantiles.ts";
+import { meanOf } from "../../base/units/lists.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { DURATION_ANNOTATION } from "../../kube/api/well-known.ts";
+import { managedBy } from "../../kube/rules/workload-kinds.ts";
+import type { Model } from "../model/model.ts";
+import type { JobRecord, PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import { CENSORED_FRACTION_MAX, censoredFractionOf, sortedSeconds, type Wait } from "./waits.ts";
 
 /**
  * Shorter jobs count as this long, so that they do not dominate the mean slowdown (Feitelson et al., "Theory

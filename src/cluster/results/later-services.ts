@@ -1,8 +1,8 @@
 /** Finds the Services that another service depends on and that are only created during the run. */
 
-import type { Micros } from "../../base/units/time.js";
-import type { DiscoveryModel, FoundBy } from "../discovery/rules/model.js";
-import type { ClusterStore } from "../store/store.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { DiscoveryModel, FoundBy } from "../discovery/rules/model.ts";
+import type { ClusterStore } from "../store/store.ts";
 
 interface LaterService {
   /** `namespace/name` */

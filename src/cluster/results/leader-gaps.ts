@@ -2,10 +2,10 @@
  * Records for how long and why the controller manager or the scheduler had no leader. A gap that is explained
  * by etcd having no leader is reported for etcd only.
  */
-import type { ConditionCause, ConditionRow } from "../../base/metrics/conditions.js";
-import type { Micros } from "../../base/units/time.js";
-import type { LeaderOf } from "../observer.js";
-import { REPORT_MIN_US } from "./waiting-owners.js";
+import type { ConditionCause, ConditionRow } from "../../base/metrics/conditions.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { LeaderOf } from "../observer.ts";
+import { REPORT_MIN_US } from "./waiting-owners.ts";
 
 type Component = Exclude<LeaderOf, "etcd">;
 

@@ -8,18 +8,18 @@
  * the first failure is 0, and that of the second 5s. If the far centre is still down at 35m, both share the 5s.
  */
 
-import { failureNameOf } from "../../base/failures/occurrence-names.js";
-import type { ConditionRow } from "../../base/metrics/conditions.js";
+import { failureNameOf } from "../../base/failures/occurrence-names.ts";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
 import {
   type InjectedFailure,
   isOfStep,
   type MetricValue,
   type PartOfFailure,
   type Replication,
-} from "../../base/metrics/replication.js";
-import { isStep } from "../../base/step-kinds.js";
-import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
-import type { Model } from "../model/model.js";
+} from "../../base/metrics/replication.ts";
+import { isStep } from "../../base/step-kinds.ts";
+import { MINUTE, type Micros, SECOND } from "../../base/units/time.ts";
+import type { Model } from "../model/model.ts";
 
 type LossRun = Pick<Replication, "metrics" | "failures" | "unfelt" | "conditions" | "runbooks">;
 

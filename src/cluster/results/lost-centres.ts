@@ -1,10 +1,10 @@
 /** Follows which centres and nodes are down or cut off under all active failures together, whatever their scopes are. */
-import type { CentreLoss, NodeLoss } from "../../base/metrics/replication.js";
-import type { Micros } from "../../base/units/time.js";
-import { hasRoute } from "../../topology/routing.js";
-import type { Model } from "../model/model.js";
-import type { ClusterStore } from "../store/store.js";
-import { hasTraitOf, type Occurrence } from "./occurrence.js";
+import type { CentreLoss, NodeLoss } from "../../base/metrics/replication.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { hasRoute } from "../../topology/routing.ts";
+import type { Model } from "../model/model.ts";
+import type { ClusterStore } from "../store/store.ts";
+import { hasTraitOf, type Occurrence } from "./occurrence.ts";
 
 /** Returns the losses that hold from `atUs` on. A centre is down if the failures have taken all its nodes. */
 export function lostCentres(

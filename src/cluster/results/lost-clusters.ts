@@ -1,8 +1,8 @@
 /** The loss of a whole cluster, whose pods no controller replaces. The pods of the other clusters must take its load. */
-import { clusterOfCentre } from "../../topology/topology.js";
-import { clustersOf } from "../model/clusters.js";
-import type { Model } from "../model/model.js";
-import type { PodRecord } from "../store/records.js";
+import { clusterOfCentre } from "../../topology/topology.ts";
+import { clustersOf } from "../model/clusters.ts";
+import type { Model } from "../model/model.ts";
+import type { PodRecord } from "../store/records.ts";
 
 /** Returns the clusters that have no node left, provided that another cluster has one. */
 export function lostClustersOf({ clusters, topology }: Model, isLost: (node: number) => boolean): number[] {

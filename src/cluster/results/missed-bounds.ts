@@ -1,9 +1,9 @@
 /** Adds up, for each latency objective, what made requests slower than it allows. */
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import type { MetricValue } from "../../base/metrics/replication.js";
-import type { LatencyBound, Slowness } from "../../base/metrics/state-facts.js";
-import { namePattern } from "../../base/name-pattern.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import type { MetricValue } from "../../base/metrics/replication.ts";
+import type { LatencyBound, Slowness } from "../../base/metrics/state-facts.ts";
+import { namePattern } from "../../base/name-pattern.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
 
 interface Tally {
   readonly slowness: Slowness;

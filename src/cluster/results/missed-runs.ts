@@ -1,9 +1,9 @@
 /** Reports the CronJob runs that were due but never started. */
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import type { Micros } from "../../base/units/time.js";
-import type { Model } from "../model/model.js";
-import type { ClusterStore } from "../store/store.js";
-import { REPORT_MIN_US } from "./waiting-owners.js";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { Model } from "../model/model.ts";
+import type { ClusterStore } from "../store/store.ts";
+import { REPORT_MIN_US } from "./waiting-owners.ts";
 
 /** `hadNoControllers` returns whether no controller manager was leading at a given time. */
 export function missedRunRows(

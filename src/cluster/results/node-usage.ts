@@ -4,12 +4,12 @@
  * cluster of any size.
  */
 
-import { Level } from "../../base/metrics/level.js";
-import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import type { NodeRow } from "../../base/metrics/replication.js";
-import type { Micros } from "../../base/units/time.js";
-import { amountOf } from "../../policies/framework/pod-requests.js";
-import type { Model } from "../model/model.js";
+import { Level } from "../../base/metrics/level.ts";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.ts";
+import type { NodeRow } from "../../base/metrics/replication.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { amountOf } from "../../policies/framework/pod-requests.ts";
+import type { Model } from "../model/model.ts";
 
 /**
  * A node's requested fraction is rounded to this many steps. The sums below then hold only integers, so

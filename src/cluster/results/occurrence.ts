@@ -1,16 +1,16 @@
 /** The record that the recovery tracker (recovery.ts) keeps for each occurrence of a failure. */
-import type { FailureTrait } from "../../base/failures/failure-kind.js";
-import { hasTrait, targetsAtRisk } from "../../base/failures/failure-kinds.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
-import type { StageName } from "../../base/metrics/replication.js";
-import { MINUTE, type Micros } from "../../base/units/time.js";
-import { controlCentresOf, nodesOf } from "../failures/failure-targets.js";
-import type { FailureModel } from "../model/failures.js";
-import type { Model } from "../model/model.js";
-import { clusterAt } from "../network/rules/locations.js";
-import type { PodRecord } from "../store/records.js";
-import { lostClustersOf } from "./lost-clusters.js";
-import type { WorkloadLoss } from "./workload-loss.js";
+import type { FailureTrait } from "../../base/failures/failure-kind.ts";
+import { hasTrait, targetsAtRisk } from "../../base/failures/failure-kinds.ts";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import type { StageName } from "../../base/metrics/replication.ts";
+import { MINUTE, type Micros } from "../../base/units/time.ts";
+import { controlCentresOf, nodesOf } from "../failures/failure-targets.ts";
+import type { FailureModel } from "../model/failures.ts";
+import type { Model } from "../model/model.ts";
+import { clusterAt } from "../network/rules/locations.ts";
+import type { PodRecord } from "../store/records.ts";
+import { lostClustersOf } from "./lost-clusters.ts";
+import type { WorkloadLoss } from "./workload-loss.ts";
 
 /**
  * Effects are attributed to a failure until the node monitor grace period plus this time has passed since its

@@ -3,11 +3,11 @@
  * controller creates a pod only while all pods with lower ordinals are Ready. If db-0 is lost with its node, and db-2 is deleted
  * later, db-2 therefore stays away until that node returns.
  */
-import type { CauseFacts } from "../../base/metrics/cause-facts.js";
-import type { CauseRow } from "../../base/metrics/causes.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { PodRecord } from "../store/records.js";
-import { REPORT_MIN_US } from "./waiting-owners.js";
+import type { CauseFacts } from "../../base/metrics/cause-facts.ts";
+import type { CauseRow } from "../../base/metrics/causes.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { PodRecord } from "../store/records.ts";
+import { REPORT_MIN_US } from "./waiting-owners.ts";
 
 /** `pods` are all those that the row's object has had, and `lostNodes` those of the row's failure. */
 export function orderedWaitFacts(

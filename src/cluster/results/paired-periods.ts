@@ -1,15 +1,15 @@
 /** Measures how long an outage or a step of one run lasts in a paired run. */
-import { type ConditionRow, isQuorumOutage } from "../../base/metrics/conditions.js";
+import { type ConditionRow, isQuorumOutage } from "../../base/metrics/conditions.ts";
 import {
   type FailureRow,
   outageStartUs,
   type Replication,
   type ServiceRecovery,
-} from "../../base/metrics/replication.js";
-import type { RunbookRun, RunbookStep } from "../../base/metrics/runbooks.js";
-import type { Micros } from "../../base/units/time.js";
-import type { MetricsModel } from "../model/model.js";
-import { intervalsOf, mergeHistories, type SuccessHistory } from "../requests/success-history.js";
+} from "../../base/metrics/replication.ts";
+import type { RunbookRun, RunbookStep } from "../../base/metrics/runbooks.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { MetricsModel } from "../model/model.ts";
+import { intervalsOf, mergeHistories, type SuccessHistory } from "../requests/success-history.ts";
 
 export type ComparedRun = ReturnType<typeof comparedRun>;
 

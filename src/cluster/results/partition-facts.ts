@@ -1,12 +1,12 @@
 /** Finds out what could get requests past a network partition. */
 
-import type { CauseFacts, Partition } from "../../base/metrics/cause-facts.js";
-import type { CauseRow } from "../../base/metrics/causes.js";
-import { storeRulesOf } from "../applications/rules/places.js";
-import { dataStoragesOf } from "../model/data.js";
-import type { Model } from "../model/model.js";
-import { workloadsBehind } from "../requests/workload-replicas.js";
-import type { ClusterStore } from "../store/store.js";
+import type { CauseFacts, Partition } from "../../base/metrics/cause-facts.ts";
+import type { CauseRow } from "../../base/metrics/causes.ts";
+import { storeRulesOf } from "../applications/rules/places.ts";
+import { dataStoragesOf } from "../model/data.ts";
+import type { Model } from "../model/model.ts";
+import { workloadsBehind } from "../requests/workload-replicas.ts";
+import type { ClusterStore } from "../store/store.ts";
 
 /** These entry points can forward a request to another centre than the one that DNS gave. */
 const ACROSS_CENTRES: readonly string[] = ["vrrp", "bgp", "cloudLoadBalancer"];

@@ -6,26 +6,26 @@
  * set of rules that one of these nodes fails, because removing exactly those opens that node.
  */
 
-import type { Domain, NodeRule, PlacementCause } from "../../base/metrics/cause-facts.js";
-import type { PodAffinityTerm } from "../../kube/api/affinity.js";
-import type { Labels } from "../../kube/api/metadata.js";
-import type { PodSpec } from "../../kube/api/pods.js";
-import { compileLabelSelector } from "../../kube/api/selectors.js";
-import type { ClaimSpec } from "../../kube/api/storage.js";
-import { untoleratedTaints } from "../../kube/api/tolerations.js";
-import { CONTROL_PLANE_TAINTS } from "../../kube/api/well-known.js";
-import { isScalable, isWorkload } from "../../kube/rules/workload-kinds.js";
+import type { Domain, NodeRule, PlacementCause } from "../../base/metrics/cause-facts.ts";
+import type { PodAffinityTerm } from "../../kube/api/affinity.ts";
+import type { Labels } from "../../kube/api/metadata.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
+import { compileLabelSelector } from "../../kube/api/selectors.ts";
+import type { ClaimSpec } from "../../kube/api/storage.ts";
+import { untoleratedTaints } from "../../kube/api/tolerations.ts";
+import { CONTROL_PLANE_TAINTS } from "../../kube/api/well-known.ts";
+import { isScalable, isWorkload } from "../../kube/rules/workload-kinds.ts";
 import {
   compileNodeSelectorTerms,
   compileRequiredNodeAffinity,
-} from "../../policies/framework/node-selector.js";
-import { isLocationKey, selectorsOf } from "../../policies/framework/obstacles.js";
-import { podRequestsOf } from "../../policies/framework/pod-requests.js";
-import { compileAffinityTerm } from "../../policies/framework/pod-terms.js";
-import { LABEL_REGION, LABEL_ZONE, type TopologyNode } from "../../topology/topology.js";
-import type { Quorum } from "../applications/rules/model.js";
-import type { Model } from "../model/model.js";
-import { isForeign } from "../network/rules/locations.js";
+} from "../../policies/framework/node-selector.ts";
+import { isLocationKey, selectorsOf } from "../../policies/framework/obstacles.ts";
+import { podRequestsOf } from "../../policies/framework/pod-requests.ts";
+import { compileAffinityTerm } from "../../policies/framework/pod-terms.ts";
+import { LABEL_REGION, LABEL_ZONE, type TopologyNode } from "../../topology/topology.ts";
+import type { Quorum } from "../applications/rules/model.ts";
+import type { Model } from "../model/model.ts";
+import { isForeign } from "../network/rules/locations.ts";
 
 export interface ConstrainedPod {
   readonly namespace: string;

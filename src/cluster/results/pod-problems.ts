@@ -1,16 +1,16 @@
 /** Reports containers that restart, pods that are evicted, and running pods that do not become Ready. */
-import type { Eviction } from "../../base/metrics/cause-facts.js";
-import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import type { PodProblem } from "../../base/metrics/state-facts.js";
-import type { Micros } from "../../base/units/time.js";
-import { faultText } from "../../kube/api/pod-faults.js";
-import { isActive } from "../controllers/pods.js";
-import type { Model } from "../model/model.js";
-import { cronJobsByJob } from "../model/workload.js";
-import type { PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import { REPORT_MIN_US } from "./waiting-owners.js";
+import type { Eviction } from "../../base/metrics/cause-facts.ts";
+import type { CauseKindName } from "../../base/metrics/cause-kinds.ts";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import type { PodProblem } from "../../base/metrics/state-facts.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { faultText } from "../../kube/api/pod-faults.ts";
+import { isActive } from "../controllers/pods.ts";
+import type { Model } from "../model/model.ts";
+import { cronJobsByJob } from "../model/workload.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import { REPORT_MIN_US } from "./waiting-owners.ts";
 
 export const EVICTIONS: readonly CauseKindName[] = ["memoryEviction", "diskEviction", "storageLimit"];
 

@@ -1,16 +1,16 @@
 /** Turns the reports of admission, the scheduler and the kubelets into the waits of pods. */
-import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
-import type { PodProblem } from "../../base/metrics/state-facts.js";
-import type { WaitReason } from "../../base/metrics/wait-reasons.js";
-import type { Micros } from "../../base/units/time.js";
-import { isTerminating } from "../controllers/pods.js";
-import type { Model } from "../model/model.js";
-import type { PodTransition } from "../observer.js";
-import type { PodOwner, PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import type { NewPod } from "../store/writes.js";
-import { EVICTIONS, type PodProblems } from "./pod-problems.js";
-import type { WaitLog } from "./wait-log.js";
+import type { PendingReasons } from "../../base/metrics/pending-reasons.ts";
+import type { PodProblem } from "../../base/metrics/state-facts.ts";
+import type { WaitReason } from "../../base/metrics/wait-reasons.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { isTerminating } from "../controllers/pods.ts";
+import type { Model } from "../model/model.ts";
+import type { PodTransition } from "../observer.ts";
+import type { PodOwner, PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import type { NewPod } from "../store/writes.ts";
+import { EVICTIONS, type PodProblems } from "./pod-problems.ts";
+import type { WaitLog } from "./wait-log.ts";
 
 /** The reasons for which a pod was last rejected, and the time of its first rejection. */
 export interface Rejection {

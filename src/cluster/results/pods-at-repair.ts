@@ -1,13 +1,13 @@
 /** Lists the pods that have no working node when a failure is repaired, which the end of the run no longer shows. */
-import { hasTrait } from "../../base/failures/failure-kinds.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import type { Micros } from "../../base/units/time.js";
-import { isActive } from "../controllers/pods.js";
-import { nodesOf } from "../failures/failure-targets.js";
-import type { Model } from "../model/model.js";
-import type { ClusterStore } from "../store/store.js";
-import { isRejected } from "./scheduled-load.js";
+import { hasTrait } from "../../base/failures/failure-kinds.ts";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { isActive } from "../controllers/pods.ts";
+import { nodesOf } from "../failures/failure-targets.ts";
+import type { Model } from "../model/model.ts";
+import type { ClusterStore } from "../store/store.ts";
+import { isRejected } from "./scheduled-load.ts";
 
 export function podsAtRepair(
   { requirements, failures, topology, clusters }: Model,

@@ -1,9 +1,9 @@
 /** Reports the preempted pods and the workloads that preempted them. */
-import type { Eviction } from "../../base/metrics/cause-facts.js";
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import type { Micros } from "../../base/units/time.js";
-import type { PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
+import type { Eviction } from "../../base/metrics/cause-facts.ts";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
 
 /** Returns one row for each workload that had pods preempted. */
 export function preemptionRows(

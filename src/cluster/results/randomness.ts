@@ -1,6 +1,6 @@
 /** Finds out what was random in a run, from the random streams that it read. */
-import type { Randomness } from "../../base/metrics/replication.js";
-import type { Model } from "../model/model.js";
+import type { Randomness } from "../../base/metrics/replication.ts";
+import type { Model } from "../model/model.ts";
 
 /**
  * The phases of the nodes' heartbeats and retries, which change nothing while nothing fails. Any other stream counts

@@ -1,16 +1,16 @@
 /** Records the outcome of each pod, and how long pods took to be scheduled and to become Ready. */
 
-import { type Measurement, type MetricName, measurement } from "../../base/metrics/metric-table.js";
-import { Quantiles } from "../../base/metrics/quantiles.js";
-import type { PodDemand, PodRow } from "../../base/metrics/replication.js";
-import { Tally } from "../../base/metrics/tally.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { isTerminal, type PodSpec } from "../../kube/api/pods.js";
-import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
-import type { Model } from "../model/model.js";
-import type { PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import { CENSORED_FRACTION_MAX, type Wait } from "./waits.js";
+import { type Measurement, type MetricName, measurement } from "../../base/metrics/metric-table.ts";
+import { Quantiles } from "../../base/metrics/quantiles.ts";
+import type { PodDemand, PodRow } from "../../base/metrics/replication.ts";
+import { Tally } from "../../base/metrics/tally.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { isTerminal, type PodSpec } from "../../kube/api/pods.ts";
+import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.ts";
+import type { Model } from "../model/model.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import { CENSORED_FRACTION_MAX, type Wait } from "./waits.ts";
 
 /** Waiting times are in seconds and cover only the pods created after the warm-up. */
 export class PodOutcomes {

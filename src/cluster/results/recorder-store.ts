@@ -3,18 +3,18 @@
  * previous state of each pod and node is kept here.
  */
 
-import { unreachable } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import { IdSet } from "../../engine/id-set.js";
-import { isTerminal } from "../../kube/api/pods.js";
-import type { Taint } from "../../kube/api/tolerations.js";
-import type { Model } from "../model/model.js";
-import type { Observer } from "../observer.js";
-import type { NodeReady, PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import type { ApiChange } from "../store/writes.js";
-import { workloadNameOf } from "./shortfall.js";
-import type { Trackers } from "./trackers.js";
+import { unreachable } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { IdSet } from "../../engine/id-set.ts";
+import { isTerminal } from "../../kube/api/pods.ts";
+import type { Taint } from "../../kube/api/tolerations.ts";
+import type { Model } from "../model/model.ts";
+import type { Observer } from "../observer.ts";
+import type { NodeReady, PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import type { ApiChange } from "../store/writes.ts";
+import { workloadNameOf } from "./shortfall.ts";
+import type { Trackers } from "./trackers.ts";
 
 export class StoreWatcher {
   readonly #model: Model;

@@ -3,17 +3,17 @@
  * of events.csv.
  */
 
-import { assert, present } from "../../base/assert.js";
-import type { EventKind } from "../../base/metrics/event-kinds.js";
-import type { EventRow } from "../../base/metrics/replication.js";
-import type { Micros } from "../../base/units/time.js";
-import { RunDigest } from "../../engine/digest.js";
-import { TAINT_UNSCHEDULABLE } from "../../kube/api/well-known.js";
-import type { Model } from "../model/model.js";
-import { locationName } from "../network/rules/locations.js";
-import type { LeaderOf, PodTransition } from "../observer.js";
-import type { NodeReady, PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
+import { assert, present } from "../../base/assert.ts";
+import type { EventKind } from "../../base/metrics/event-kinds.ts";
+import type { EventRow } from "../../base/metrics/replication.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { RunDigest } from "../../engine/digest.ts";
+import { TAINT_UNSCHEDULABLE } from "../../kube/api/well-known.ts";
+import type { Model } from "../model/model.ts";
+import { locationName } from "../network/rules/locations.ts";
+import type { LeaderOf, PodTransition } from "../observer.ts";
+import type { NodeReady, PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
 
 /**
  * The digest encodes a transition by its index here. Only append to this list, because reordering it would

@@ -1,13 +1,13 @@
 /** Derives the results about user requests, by Service and by backing workload, from the request counts. */
-import type { CauseRow, RequestTotals } from "../../base/metrics/causes.js";
-import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import { everyPair } from "../../base/units/lists.js";
-import type { Micros } from "../../base/units/time.js";
-import type { AutoscalerNotes } from "../requests/autoscaler-notes.js";
-import type { RequestCounts } from "../requests/request-counts.js";
-import type { Requests } from "../requests/requests.js";
-import type { SuccessHistory } from "../requests/success-history.js";
-import type { ClusterStore } from "../store/store.js";
+import type { CauseRow, RequestTotals } from "../../base/metrics/causes.ts";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.ts";
+import { everyPair } from "../../base/units/lists.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { AutoscalerNotes } from "../requests/autoscaler-notes.ts";
+import type { RequestCounts } from "../requests/request-counts.ts";
+import type { Requests } from "../requests/requests.ts";
+import type { SuccessHistory } from "../requests/success-history.ts";
+import type { ClusterStore } from "../store/store.ts";
 
 /** A service that receives traffic. */
 interface TrafficService {

@@ -3,33 +3,33 @@
  * the set of clusters. Changes to API objects reach the trackers through recorder-store.ts.
  */
 
-import type { FailureTarget } from "../../base/failures/targets.js";
-import type { Eviction, Shortage } from "../../base/metrics/cause-facts.js";
-import type { CauseKindName, ImageWait } from "../../base/metrics/cause-kinds.js";
-import type { Measurement } from "../../base/metrics/metric-table.js";
-import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
-import type { RunTables, StageName } from "../../base/metrics/replication.js";
-import type { WaitReason } from "../../base/metrics/wait-reasons.js";
-import type { Micros } from "../../base/units/time.js";
-import type { RolloutRecord, SyncResult } from "../controllers/sync-result.js";
-import type { PathChange } from "../entry-points/path-change.js";
-import type { Model } from "../model/model.js";
-import { cronJobsByJob } from "../model/workload.js";
-import type { ConditionFact, LeaderOf, Observer, PodTransition, SharedObserver } from "../observer.js";
-import type { UserRecord } from "../paired-runs.js";
-import type { ControlPlaneChanges } from "../playback/control-plane-changes.js";
-import type { PlaybackRecorder } from "../playback/playback-recorder.js";
-import type { Losses } from "../requests/pod-losses.js";
-import type { PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import type { NewPod } from "../store/writes.js";
-import type { SuccessRateCause } from "../traffic/traffic.js";
-import { LEADER_STAGES } from "./occurrence.js";
-import { podsAtRepair } from "./pods-at-repair.js";
-import { StoreWatcher } from "./recorder-store.js";
-import type { SuccessRates } from "./recorder-users.js";
-import { skewMetrics } from "./skew.js";
-import { Trackers } from "./trackers.js";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import type { Eviction, Shortage } from "../../base/metrics/cause-facts.ts";
+import type { CauseKindName, ImageWait } from "../../base/metrics/cause-kinds.ts";
+import type { Measurement } from "../../base/metrics/metric-table.ts";
+import type { PendingReasons } from "../../base/metrics/pending-reasons.ts";
+import type { RunTables, StageName } from "../../base/metrics/replication.ts";
+import type { WaitReason } from "../../base/metrics/wait-reasons.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { RolloutRecord, SyncResult } from "../controllers/sync-result.ts";
+import type { PathChange } from "../entry-points/path-change.ts";
+import type { Model } from "../model/model.ts";
+import { cronJobsByJob } from "../model/workload.ts";
+import type { ConditionFact, LeaderOf, Observer, PodTransition, SharedObserver } from "../observer.ts";
+import type { UserRecord } from "../paired-runs.ts";
+import type { ControlPlaneChanges } from "../playback/control-plane-changes.ts";
+import type { PlaybackRecorder } from "../playback/playback-recorder.ts";
+import type { Losses } from "../requests/pod-losses.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import type { NewPod } from "../store/writes.ts";
+import type { SuccessRateCause } from "../traffic/traffic.ts";
+import { LEADER_STAGES } from "./occurrence.ts";
+import { podsAtRepair } from "./pods-at-repair.ts";
+import { StoreWatcher } from "./recorder-store.ts";
+import type { SuccessRates } from "./recorder-users.ts";
+import { skewMetrics } from "./skew.ts";
+import { Trackers } from "./trackers.ts";
 
 export class ClusterRecorder implements Observer {
   readonly #containerListeners: ((pod: PodRecord, delta: 1 | -1) => void)[] = [];

@@ -4,18 +4,18 @@
  * the recovery. This file therefore records the chain of causes behind every rise (pod status, EndpointSlice,
  * proxy sync or entry point), and later turns the chain of the decisive rise into stages.
  */
-import type { FailureTarget } from "../../base/failures/targets.js";
+import type { FailureTarget } from "../../base/failures/targets.ts";
 import {
   type CapacityStage,
   type Milestone,
   type StageSpan,
   spansUpTo,
   type UserStage,
-} from "../../base/metrics/recovery-breakdown.js";
-import type { Micros } from "../../base/units/time.js";
-import type { PathChange } from "../entry-points/path-change.js";
-import type { ClusterStore } from "../store/store.js";
-import type { SuccessRateCause } from "../traffic/traffic.js";
+} from "../../base/metrics/recovery-breakdown.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { PathChange } from "../entry-points/path-change.ts";
+import type { ClusterStore } from "../store/store.ts";
+import type { SuccessRateCause } from "../traffic/traffic.ts";
 
 /**
  * The causes of one rise in the success rate. Times are absolute, and a step that played no part is

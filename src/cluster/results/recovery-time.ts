@@ -1,14 +1,14 @@
 /** Computes the recovery time (RTO) after a fault from the outages that count against it. */
 
-import { isDown } from "../../base/metrics/down.js";
-import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import { type FailureRow, isOfStep, type ServiceRecovery, STAGES } from "../../base/metrics/replication.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { sumOf } from "../../base/units/lists.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { Suspect } from "../attribution/counterfactuals.js";
-import { isOngoing, levelBefore, lowestRate, type OutageRules } from "../attribution/outage-periods.js";
-import type { Charge, ServiceBlame } from "../attribution/service-blame.js";
+import { isDown } from "../../base/metrics/down.ts";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.ts";
+import { type FailureRow, isOfStep, type ServiceRecovery, STAGES } from "../../base/metrics/replication.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { Suspect } from "../attribution/counterfactuals.ts";
+import { isOngoing, levelBefore, lowestRate, type OutageRules } from "../attribution/outage-periods.ts";
+import type { Charge, ServiceBlame } from "../attribution/service-blame.ts";
 
 /** How one success rate recovered from a fault. */
 export interface Recovery

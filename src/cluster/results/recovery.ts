@@ -18,19 +18,19 @@
  * stages whose durations add up to the total.
  */
 
-import type { CentreLoss, InjectedFailure, StageName } from "../../base/metrics/replication.js";
-import { shortLived } from "../../base/units/short-lived.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { IdSet } from "../../engine/id-set.js";
-import { isActive } from "../controllers/pods.js";
-import type { Model } from "../model/model.js";
-import type { PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import { FailedNodes } from "./failed-nodes.js";
-import { describeFailure, failureRows, type RowContext } from "./failure-rows.js";
-import { gracePeriodsOf } from "./grace-periods.js";
-import { lostCentres, lostNodes } from "./lost-centres.js";
-import { neededPods } from "./lost-clusters.js";
+import type { CentreLoss, InjectedFailure, StageName } from "../../base/metrics/replication.ts";
+import { shortLived } from "../../base/units/short-lived.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { IdSet } from "../../engine/id-set.ts";
+import { isActive } from "../controllers/pods.ts";
+import type { Model } from "../model/model.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import { FailedNodes } from "./failed-nodes.ts";
+import { describeFailure, failureRows, type RowContext } from "./failure-rows.ts";
+import { gracePeriodsOf } from "./grace-periods.ts";
+import { lostCentres, lostNodes } from "./lost-centres.ts";
+import { neededPods } from "./lost-clusters.ts";
 import {
   createOccurrence,
   hasTaken,
@@ -42,9 +42,9 @@ import {
   type Occurrence,
   repairedAfter,
   SETTLE_US,
-} from "./occurrence.js";
-import { shortfallOf } from "./shortfall.js";
-import { WorkloadLoss } from "./workload-loss.js";
+} from "./occurrence.ts";
+import { shortfallOf } from "./shortfall.ts";
+import { WorkloadLoss } from "./workload-loss.ts";
 
 /**
  * If etcd has no leader for longer than this, it counts as a control plane outage and not as a normal

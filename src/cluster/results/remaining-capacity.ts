@@ -9,27 +9,27 @@
  * With several clusters, cluster-load.ts decides which of them must hold which pods. Any failure can make users leave a
  * cluster, so the others are measured too, from the moment that this happens.
  */
-import { hasTrait } from "../../base/failures/failure-kinds.js";
-import { fittingFraction, type RemainingCapacity } from "../../base/metrics/remaining-capacity.js";
-import { qualifiedName } from "../../base/metrics/subject.js";
-import { podSelection } from "../../base/name-pattern.js";
-import type { Micros } from "../../base/units/time.js";
-import type { PodSpec } from "../../kube/api/pods.js";
-import { amountOf, podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
-import { clusterOfCentre } from "../../topology/topology.js";
-import { isActive } from "../controllers/pods.js";
-import { nodesOf } from "../failures/failure-targets.js";
-import type { Model } from "../model/model.js";
-import { requiredCapacity } from "../model/requirements.js";
-import { scalableWorkloads } from "../requests/workload-replicas.js";
-import type { PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import { type Amounts, capacityFit, type FreeNode, type WorkloadDemand } from "./capacity-fit.js";
-import { replicaBottleneck, sharesOf, specsIn, type WorkloadLoad } from "./cluster-load.js";
-import { backendsInUse, withCallees } from "./dependencies.js";
-import { lostClustersOf } from "./lost-clusters.js";
-import type { Injection } from "./occurrence.js";
-import { isRejected, limitedByScheduling, type ScheduledLoad } from "./scheduled-load.js";
+import { hasTrait } from "../../base/failures/failure-kinds.ts";
+import { fittingFraction, type RemainingCapacity } from "../../base/metrics/remaining-capacity.ts";
+import { qualifiedName } from "../../base/metrics/subject.ts";
+import { podSelection } from "../../base/name-pattern.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
+import { amountOf, podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.ts";
+import { clusterOfCentre } from "../../topology/topology.ts";
+import { isActive } from "../controllers/pods.ts";
+import { nodesOf } from "../failures/failure-targets.ts";
+import type { Model } from "../model/model.ts";
+import { requiredCapacity } from "../model/requirements.ts";
+import { scalableWorkloads } from "../requests/workload-replicas.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import { type Amounts, capacityFit, type FreeNode, type WorkloadDemand } from "./capacity-fit.ts";
+import { replicaBottleneck, sharesOf, specsIn, type WorkloadLoad } from "./cluster-load.ts";
+import { backendsInUse, withCallees } from "./dependencies.ts";
+import { lostClustersOf } from "./lost-clusters.ts";
+import type { Injection } from "./occurrence.ts";
+import { isRejected, limitedByScheduling, type ScheduledLoad } from "./scheduled-load.ts";
 
 interface Loss extends RemainingCapacity {
   readonly fits: RemainingCapacity["fits"][number][];

@@ -1,21 +1,21 @@
 /** Follows each rollout as it happens: which pods it has replaced, and what its controller waits for. */
-import type { ConditionRow } from "../../base/metrics/conditions.js";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
 import {
   followWaits,
   lostNodesOf,
   type RolloutWait,
   type Wait,
   type Waiter,
-} from "../../base/metrics/wait-reasons.js";
-import type { Micros } from "../../base/units/time.js";
-import { isActive } from "../controllers/pods.js";
-import type { RolloutRecord, SyncResult, SyncWait } from "../controllers/sync-result.js";
-import type { PodTransition } from "../observer.js";
-import type { PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import type { PodWaits } from "./pod-waits.js";
-import type { WaitLog } from "./wait-log.js";
-import { formatNames, REPORT_MIN_US } from "./waiting-owners.js";
+} from "../../base/metrics/wait-reasons.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { isActive } from "../controllers/pods.ts";
+import type { RolloutRecord, SyncResult, SyncWait } from "../controllers/sync-result.ts";
+import type { PodTransition } from "../observer.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import type { PodWaits } from "./pod-waits.ts";
+import type { WaitLog } from "./wait-log.ts";
+import { formatNames, REPORT_MIN_US } from "./waiting-owners.ts";
 
 const WAITS_ON: Readonly<Record<RolloutWait["waitsFor"], Waiter["part"] | undefined>> = {
   api: undefined,

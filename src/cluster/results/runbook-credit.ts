@@ -5,20 +5,20 @@
  * If that changes the outage, steps are dropped from the end until it is longer. A step is never dropped without the
  * later ones of its execution, which may depend on it.
  */
-import { present } from "../../base/assert.js";
-import type { RunbookRun, RunbookStep } from "../../base/metrics/runbooks.js";
-import { isStep } from "../../base/step-kinds.js";
-import { DAY, MINUTE, type Micros, SECOND } from "../../base/units/time.js";
-import { CHANCE_US } from "../attribution/added-outages.js";
-import type { Model } from "../model/model.js";
-import type { PairedRuns } from "../paired-runs.js";
+import { present } from "../../base/assert.ts";
+import type { RunbookRun, RunbookStep } from "../../base/metrics/runbooks.ts";
+import { isStep } from "../../base/step-kinds.ts";
+import { DAY, MINUTE, type Micros, SECOND } from "../../base/units/time.ts";
+import { CHANCE_US } from "../attribution/added-outages.ts";
+import type { Model } from "../model/model.ts";
+import type { PairedRuns } from "../paired-runs.ts";
 import {
   type ComparedRun,
   comparedRun,
   type Period,
   type PeriodLength,
   stepPeriod,
-} from "./paired-periods.js";
+} from "./paired-periods.ts";
 
 /** A step that acted during an outage. */
 export interface Action {

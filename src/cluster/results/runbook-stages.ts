@@ -5,16 +5,16 @@
  * in its runbook, or in another runbook for which it had to wait. These become the first stages. The time after the step
  * keeps the stages that the cluster went through by itself, whatever the runbook does meanwhile.
  */
-import { type ConditionRow, isQuorumOutage } from "../../base/metrics/conditions.js";
-import type { UserSpan } from "../../base/metrics/recovery-breakdown.js";
-import type { FailureRow, Replication, ServiceRecovery } from "../../base/metrics/replication.js";
-import type { EndedOutage } from "../../base/metrics/runbooks.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { Model } from "../model/model.js";
-import type { PairedRuns } from "../paired-runs.js";
-import type { SuccessHistory } from "../requests/success-history.js";
-import { type ComparedRun, comparedRun, type Period, quorumOutage, serviceOutage } from "./paired-periods.js";
-import { type Action, type Credit, RunbookCredit } from "./runbook-credit.js";
+import { type ConditionRow, isQuorumOutage } from "../../base/metrics/conditions.ts";
+import type { UserSpan } from "../../base/metrics/recovery-breakdown.ts";
+import type { FailureRow, Replication, ServiceRecovery } from "../../base/metrics/replication.ts";
+import type { EndedOutage } from "../../base/metrics/runbooks.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { Model } from "../model/model.ts";
+import type { PairedRuns } from "../paired-runs.ts";
+import type { SuccessHistory } from "../requests/success-history.ts";
+import { type ComparedRun, comparedRun, type Period, quorumOutage, serviceOutage } from "./paired-periods.ts";
+import { type Action, type Credit, RunbookCredit } from "./runbook-credit.ts";
 
 interface Outage {
   /** The row that describes it. */

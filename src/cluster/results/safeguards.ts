@@ -1,12 +1,12 @@
 /** Finds the safeguards that were in place when requests failed, so that no remedy proposes them. */
-import type { Safeguard } from "../../base/metrics/cause-facts.js";
-import type { CauseRow } from "../../base/metrics/causes.js";
-import { qualifiedName } from "../../base/metrics/subject.js";
-import { resolveIntOrPercent } from "../../kube/api/int-or-percent.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { preStopSeconds } from "../../kube/api/pods.js";
-import { podSpecOf } from "../../kube/rules/workload-kinds.js";
-import type { Model } from "../model/model.js";
+import type { Safeguard } from "../../base/metrics/cause-facts.ts";
+import type { CauseRow } from "../../base/metrics/causes.ts";
+import { qualifiedName } from "../../base/metrics/subject.ts";
+import { resolveIntOrPercent } from "../../kube/api/int-or-percent.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { preStopSeconds } from "../../kube/api/pods.ts";
+import { podSpecOf } from "../../kube/rules/workload-kinds.ts";
+import type { Model } from "../model/model.ts";
 
 /** `objects` are those of the cause's cluster, by their subjects. */
 export function safeguardsOf(

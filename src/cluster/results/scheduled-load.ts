@@ -2,8 +2,8 @@
  * Corrects the bound of capacity-fit.ts by what the scheduler did. It ignores how pods of several sizes pack, and the
  * rules between pods. A workload whose pods stay Pending therefore carries only what its other pods request.
  */
-import { type Bottleneck, fittingFraction } from "../../base/metrics/remaining-capacity.js";
-import type { PodRecord } from "../store/records.js";
+import { type Bottleneck, fittingFraction } from "../../base/metrics/remaining-capacity.ts";
+import type { PodRecord } from "../store/records.ts";
 
 type Sizes = Readonly<Record<Bottleneck["resource"], number>>;
 

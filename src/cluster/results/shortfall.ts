@@ -2,10 +2,10 @@
  * Compares the pods that a workload has with those that it wants now. A lost pod needs no replacement if the
  * workload has since been scaled down, its Job has completed, or its DaemonSet's node has been removed.
  */
-import { unreachable } from "../../base/assert.js";
-import type { PodOwner, PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import type { ApiChange } from "../store/writes.js";
+import { unreachable } from "../../base/assert.ts";
+import type { PodOwner, PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import type { ApiChange } from "../store/writes.ts";
 
 /**
  * Returns how many more healthy pods the workload of `owner` wants, or Infinity if its size does not tell.

@@ -3,14 +3,14 @@
  * those in the emptiest domain that its pods may use.
  */
 import { max, min, rollup } from "d3-array";
-import { present } from "../../base/assert.js";
-import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import { sortTexts } from "../../base/units/lists.js";
-import type { TopologyNode } from "../../topology/topology.js";
-import { isActive } from "../controllers/pods.js";
-import type { Model } from "../model/model.js";
-import type { ClusterStore } from "../store/store.js";
-import { Placements } from "./placement.js";
+import { present } from "../../base/assert.ts";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.ts";
+import { sortTexts } from "../../base/units/lists.ts";
+import type { TopologyNode } from "../../topology/topology.ts";
+import { isActive } from "../controllers/pods.ts";
+import type { Model } from "../model/model.ts";
+import type { ClusterStore } from "../store/store.ts";
+import { Placements } from "./placement.ts";
 
 const DOMAINS = [
   ["nodeSkew", ({ id }: TopologyNode) => id],

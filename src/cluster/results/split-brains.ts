@@ -2,10 +2,10 @@
  * Detects StatefulSet pods that run twice under one name: the old pod keeps running on an unreachable node
  * while its replacement starts.
  */
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import type { Micros } from "../../base/units/time.js";
-import type { PodRecord } from "../store/records.js";
-import { REPORT_MIN_US } from "./waiting-owners.js";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { PodRecord } from "../store/records.ts";
+import { REPORT_MIN_US } from "./waiting-owners.ts";
 
 interface Duplicate {
   readonly pod: PodRecord;

@@ -2,12 +2,12 @@
  * Describes a store outside the cluster as a Service whose requests fail while its callers cannot write. Its RTO, and the
  * failures to blame for it, then follow the rules for Services. `rows` are the outages of one store, in order of time.
  */
-import type { CauseRow } from "../../base/metrics/causes.js";
-import { type ConditionRow, isPlacedFailover } from "../../base/metrics/conditions.js";
-import type { StageSpan, UserStage } from "../../base/metrics/recovery-breakdown.js";
-import type { Micros } from "../../base/units/time.js";
-import type { SuccessHistory } from "../requests/success-history.js";
-import type { FaultTimes } from "./recovery-causes.js";
+import type { CauseRow } from "../../base/metrics/causes.ts";
+import { type ConditionRow, isPlacedFailover } from "../../base/metrics/conditions.ts";
+import type { StageSpan, UserStage } from "../../base/metrics/recovery-breakdown.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { SuccessHistory } from "../requests/success-history.ts";
+import type { FaultTimes } from "./recovery-causes.ts";
 
 export function storeHistory(rows: readonly ConditionRow[]): SuccessHistory {
   // The store is up from the times at even indices. One outage has a row for each of its causes.

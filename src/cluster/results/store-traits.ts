@@ -1,13 +1,13 @@
 /** Finds the stores whose product has a better remedy for an outage than the general advice. */
 
-import type { CauseFacts, StoreTrait } from "../../base/metrics/cause-facts.js";
-import type { CauseRow } from "../../base/metrics/causes.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { hasOneLonghornReplica, longhornDeletes } from "../../kube/api/storage.js";
-import { usersOfClass } from "../../kube/rules/storage-class-users.js";
-import { quorumOf, ROLES } from "../applications/rules/model.js";
-import { majorityOf } from "../applications/rules/quorum.js";
-import type { Model } from "../model/model.js";
+import type { CauseFacts, StoreTrait } from "../../base/metrics/cause-facts.ts";
+import type { CauseRow } from "../../base/metrics/causes.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { hasOneLonghornReplica, longhornDeletes } from "../../kube/api/storage.ts";
+import { usersOfClass } from "../../kube/rules/storage-class-users.ts";
+import { quorumOf, ROLES } from "../applications/rules/model.ts";
+import { majorityOf } from "../applications/rules/quorum.ts";
+import type { Model } from "../model/model.ts";
 
 /** The keys are the subjects of workloads and external services. */
 export function storeTraits({

@@ -1,12 +1,12 @@
 /** Finds the timers of the input that prolonged a cause of failed requests, so that its remedy can name them. */
-import type { CauseFacts } from "../../base/metrics/cause-facts.js";
-import type { CauseRow } from "../../base/metrics/causes.js";
-import { SECOND } from "../../base/units/time.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { gracePeriodUs, preStopSeconds } from "../../kube/api/pods.js";
-import { unreachableToleratedUs } from "../../kube/rules/taint-eviction.js";
-import { podSpecOf } from "../../kube/rules/workload-kinds.js";
-import type { Model } from "../model/model.js";
+import type { CauseFacts } from "../../base/metrics/cause-facts.ts";
+import type { CauseRow } from "../../base/metrics/causes.ts";
+import { SECOND } from "../../base/units/time.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { gracePeriodUs, preStopSeconds } from "../../kube/api/pods.ts";
+import { unreachableToleratedUs } from "../../kube/rules/taint-eviction.ts";
+import { podSpecOf } from "../../kube/rules/workload-kinds.ts";
+import type { Model } from "../model/model.ts";
 
 /** What the admission plugin DefaultTolerationSeconds gives a pod. */
 const DEFAULT_TOLERATION_US = 300 * SECOND;

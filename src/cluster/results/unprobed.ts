@@ -3,12 +3,12 @@
  * probe.
  */
 
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { Model } from "../model/model.js";
-import type { PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { Model } from "../model/model.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
 
 /**
  * Returns one row for each rollout of a workload that receives traffic and has no readiness probe. Such pods

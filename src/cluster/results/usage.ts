@@ -3,17 +3,17 @@
  * resource.
  */
 
-import { Level } from "../../base/metrics/level.js";
-import { type Measurement, type MetricName, measurement } from "../../base/metrics/metric-table.js";
-import type { NodeRow, SeriesTable } from "../../base/metrics/replication.js";
-import { SeriesRecorder } from "../../base/metrics/series.js";
-import type { Micros } from "../../base/units/time.js";
-import { IdSet } from "../../engine/id-set.js";
-import type { PodSpec } from "../../kube/api/pods.js";
-import { amountOf, podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
-import type { Model } from "../model/model.js";
-import type { NodeRecord, PodRecord } from "../store/records.js";
-import { NodeUsage } from "./node-usage.js";
+import { Level } from "../../base/metrics/level.ts";
+import { type Measurement, type MetricName, measurement } from "../../base/metrics/metric-table.ts";
+import type { NodeRow, SeriesTable } from "../../base/metrics/replication.ts";
+import { SeriesRecorder } from "../../base/metrics/series.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { IdSet } from "../../engine/id-set.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
+import { amountOf, podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.ts";
+import type { Model } from "../model/model.ts";
+import type { NodeRecord, PodRecord } from "../store/records.ts";
+import { NodeUsage } from "./node-usage.ts";
 
 const FIXED_COLUMNS = ["podsPending", "podsReady", "nodesReady"] as const;
 const PENDING = 0;

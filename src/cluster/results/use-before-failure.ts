@@ -2,12 +2,12 @@
  * Reads the metrics that a failure improves at the instant when the first one begins. The run has equalled one without
  * failures until then, which therefore need not be simulated (experiments/runner/before-failure.ts).
  */
-import type { Measurement } from "../../base/metrics/metric-table.js";
-import type { Micros } from "../../base/units/time.js";
-import type { NodeResults } from "../autoscaling/node-results.js";
-import type { ClusterCore } from "../core.js";
-import type { EventName } from "../events.js";
-import type { ClusterRecorder } from "./recorder.js";
+import type { Measurement } from "../../base/metrics/metric-table.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { NodeResults } from "../autoscaling/node-results.ts";
+import type { ClusterCore } from "../core.ts";
+import type { EventName } from "../events.ts";
+import type { ClusterRecorder } from "./recorder.ts";
 
 /**
  * The events that cannot change those metrics at once in a run without failures. These timers are usually due at the same

@@ -1,6 +1,6 @@
 /** Records the waits of a run. Reports of the same wait, such as those for the pods of one workload, share a record. */
-import type { Wait, WaitFact } from "../../base/metrics/wait-reasons.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
+import type { Wait, WaitFact } from "../../base/metrics/wait-reasons.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
 
 /** A shorter wait is the ordinary latency of a controller. */
 const WAIT_MIN_US = SECOND;

@@ -3,12 +3,12 @@
  * mark a Job as Complete.
  */
 
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { SECOND } from "../../base/units/time.js";
-import { isTerminal } from "../../kube/api/pods.js";
-import type { Model } from "../model/model.js";
-import type { PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { isTerminal } from "../../kube/api/pods.ts";
+import type { Model } from "../model/model.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
 
 /**
  * Conditions shorter than this are not reported, because a normal volume move or pod termination can cause

@@ -1,14 +1,14 @@
 /** Divides the waits of pods and jobs by workload, priority and ClusterQueue. */
-import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import { quantileSorted } from "../../base/metrics/quantiles.js";
-import { WAIT_BUCKETS_S, type WaitHistogram } from "../../base/metrics/waits.js";
-import { countBelow } from "../../base/units/lists.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { Job } from "../../kube/api/workloads.js";
-import { ownerSubjectOf } from "../../kube/rules/workload-kinds.js";
-import { KueueJobs } from "../../policies/kueue/jobs.js";
-import type { Model } from "../model/model.js";
-import type { JobRecord, PodRecord } from "../store/records.js";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.ts";
+import { quantileSorted } from "../../base/metrics/quantiles.ts";
+import { WAIT_BUCKETS_S, type WaitHistogram } from "../../base/metrics/waits.ts";
+import { countBelow } from "../../base/units/lists.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { Job } from "../../kube/api/workloads.ts";
+import { ownerSubjectOf } from "../../kube/rules/workload-kinds.ts";
+import { KueueJobs } from "../../policies/kueue/jobs.ts";
+import type { Model } from "../model/model.ts";
+import type { JobRecord, PodRecord } from "../store/records.ts";
 
 /** If more than this fraction of the waits is censored, so is their mean. */
 export const CENSORED_FRACTION_MAX = 0.1;

@@ -6,10 +6,10 @@
  * reaches each stage (its milestones). The milestones of the last pod to return to service become the
  * `capacity` breakdown, which explains the time until all replicas were back.
  */
-import { type CapacityStage, type Milestone, spansUpTo } from "../../base/metrics/recovery-breakdown.js";
-import type { CapacityLoss, StageName } from "../../base/metrics/replication.js";
-import type { Micros } from "../../base/units/time.js";
-import type { PodOwner, PodRecord } from "../store/records.js";
+import { type CapacityStage, type Milestone, spansUpTo } from "../../base/metrics/recovery-breakdown.ts";
+import type { CapacityLoss, StageName } from "../../base/metrics/replication.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { PodOwner, PodRecord } from "../store/records.ts";
 
 /** The stages that a pod has reached. All times in this file are in µs after the fault. */
 type Milestones = Milestone<CapacityStage>[];

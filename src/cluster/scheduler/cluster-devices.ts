@@ -1,7 +1,7 @@
-import { DeviceCatalog } from "../../policies/devices/catalog.js";
-import type { SchedulerCache } from "../../policies/framework/cache.js";
-import type { ClusterCore } from "../core.js";
-import type { Model } from "../model/model.js";
+import { DeviceCatalog } from "../../policies/devices/catalog.ts";
+import type { SchedulerCache } from "../../policies/framework/cache.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Model } from "../model/model.ts";
 
 /**
  * The cluster's devices and allocations. ResourceClaims are not in the simulated object store: the leading

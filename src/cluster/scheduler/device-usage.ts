@@ -1,9 +1,9 @@
 /** Measures which fraction of each driver's devices is allocated, as the leading scheduler sees it. */
-import { Level } from "../../base/metrics/level.js";
-import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import type { Micros } from "../../base/units/time.js";
-import type { DeviceState } from "../../policies/devices/device-state.js";
-import type { SchedulerCache } from "../../policies/framework/cache.js";
+import { Level } from "../../base/metrics/level.ts";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { DeviceState } from "../../policies/devices/device-state.ts";
+import type { SchedulerCache } from "../../policies/framework/cache.ts";
 
 export class DeviceUsage {
   readonly #warmUpUs: Micros;

@@ -10,15 +10,15 @@
  * Pending, as it did in the sample from which the list was made.
  */
 
-import type { Decision } from "../../policies/framework/decision.js";
-import type { PodInfo, PodShape } from "../../policies/framework/pod-info.js";
-import { separatingKeys } from "../../policies/framework/separation.js";
-import type { ClusterCore } from "../core.js";
-import type { ExactPlacement } from "../store/exact-placement.js";
-import type { PodRecord } from "../store/records.js";
-import type { ShapesByTemplate } from "./pod-shapes.js";
-import type { SchedulerView } from "./scheduler-view.js";
-import type { WaitingPod } from "./scheduling-queue.js";
+import type { Decision } from "../../policies/framework/decision.ts";
+import type { PodInfo, PodShape } from "../../policies/framework/pod-info.ts";
+import { separatingKeys } from "../../policies/framework/separation.ts";
+import type { ClusterCore } from "../core.ts";
+import type { ExactPlacement } from "../store/exact-placement.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ShapesByTemplate } from "./pod-shapes.ts";
+import type { SchedulerView } from "./scheduler-view.ts";
+import type { WaitingPod } from "./scheduling-queue.ts";
 
 interface ExpectedPod extends Pick<PodRecord, "namespace" | "template"> {
   readonly node: number;

@@ -1,7 +1,7 @@
 /** Shows by arithmetic that a job cannot fit, which saves the attempt to place its pods one by one. */
-import type { SchedulerCache } from "../../policies/framework/cache.js";
-import type { PolicyJob } from "../../policies/framework/jobs.js";
-import { CPU, MEMORY } from "../../policies/framework/resource-ids.js";
+import type { SchedulerCache } from "../../policies/framework/cache.ts";
+import type { PolicyJob } from "../../policies/framework/jobs.ts";
+import { CPU, MEMORY } from "../../policies/framework/resource-ids.ts";
 
 export class FreeCapacity {
   readonly #cache: SchedulerCache;

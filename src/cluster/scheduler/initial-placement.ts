@@ -2,8 +2,8 @@
  * Starts pods on the nodes that the scenario names. A pod is only nominated to its node, so the scheduler's filters
  * still apply, and no placement arises that Kubernetes would refuse.
  */
-import type { Model } from "../model/model.js";
-import type { PodRecord } from "../store/records.js";
+import type { Model } from "../model/model.ts";
+import type { PodRecord } from "../store/records.ts";
 
 export class InitialPlacement {
   /** The nodes that no pod has taken yet, by workload, the next one last. */

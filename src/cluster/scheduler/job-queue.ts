@@ -6,15 +6,15 @@
  * the policy's order, and tries each job that the policy does not hold. A job that starts is a change, so the next
  * decision sees a new order. A job that found no node is left out until an event occurs that may help it.
  */
-import type { Micros } from "../../base/units/time.js";
-import { IdMap } from "../../engine/id-map.js";
-import type { SchedulerCache } from "../../policies/framework/cache.js";
-import type { QueueEvent } from "../../policies/framework/cluster-events.js";
-import type { JobTable } from "../../policies/framework/job-table.js";
-import type { JobRules, PolicyJob } from "../../policies/framework/jobs.js";
-import type { PodInfo } from "../../policies/framework/pod-info.js";
-import type { PodRecord } from "../store/records.js";
-import { FreeCapacity } from "./free-capacity.js";
+import type { Micros } from "../../base/units/time.ts";
+import { IdMap } from "../../engine/id-map.ts";
+import type { SchedulerCache } from "../../policies/framework/cache.ts";
+import type { QueueEvent } from "../../policies/framework/cluster-events.ts";
+import type { JobTable } from "../../policies/framework/job-table.ts";
+import type { JobRules, PolicyJob } from "../../policies/framework/jobs.ts";
+import type { PodInfo } from "../../policies/framework/pod-info.ts";
+import type { PodRecord } from "../store/records.ts";
+import { FreeCapacity } from "./free-capacity.ts";
 import {
   groupOf,
   type PodQueue,
@@ -22,7 +22,7 @@ import {
   type QueueRules,
   type WaitingPod,
   waitingPod,
-} from "./scheduling-queue.js";
+} from "./scheduling-queue.ts";
 
 export interface JobQueueParts {
   /** The plugins that `rules` come from. */

@@ -1,10 +1,10 @@
 /** Limits how often a simulation searches for the obstacles of Pending pods. */
-import { type PendingReasons, pendingReasonSet } from "../../base/metrics/pending-reasons.js";
-import { MINUTE, type Micros } from "../../base/units/time.js";
-import { withObstacles } from "../../policies/framework/obstacles.js";
-import type { PodShape } from "../../policies/framework/pod-info.js";
-import type { SchedulerView } from "./scheduler-view.js";
-import type { WaitingPod } from "./scheduling-queue.js";
+import { type PendingReasons, pendingReasonSet } from "../../base/metrics/pending-reasons.ts";
+import { MINUTE, type Micros } from "../../base/units/time.ts";
+import { withObstacles } from "../../policies/framework/obstacles.ts";
+import type { PodShape } from "../../policies/framework/pod-info.ts";
+import type { SchedulerView } from "./scheduler-view.ts";
+import type { WaitingPod } from "./scheduling-queue.ts";
 
 /**
  * The replicas of a workload share one search for as long as the scheduler gives them the same reasons. It is repeated

@@ -1,14 +1,14 @@
 /** Compiles the scheduling-relevant part of a pod (its shape) once for all pods that share it. */
 
-import { present } from "../../base/assert.js";
-import type { PodSpec, PodTemplate } from "../../kube/api/pods.js";
-import { compileMatchLabels } from "../../kube/api/selectors.js";
-import { pinnedToNode } from "../../kube/rules/daemon-pods.js";
-import type { LabelPredicate, PodShape } from "../../policies/framework/pod-info.js";
-import type { PodShapes } from "../../policies/framework/pod-shapes.js";
-import type { Topology } from "../../topology/topology.js";
-import type { PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
+import { present } from "../../base/assert.ts";
+import type { PodSpec, PodTemplate } from "../../kube/api/pods.ts";
+import { compileMatchLabels } from "../../kube/api/selectors.ts";
+import { pinnedToNode } from "../../kube/rules/daemon-pods.ts";
+import type { LabelPredicate, PodShape } from "../../policies/framework/pod-info.ts";
+import type { PodShapes } from "../../policies/framework/pod-shapes.ts";
+import type { Topology } from "../../topology/topology.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
 
 export class ShapesByTemplate {
   readonly #store: ClusterStore;

@@ -2,8 +2,8 @@
  * Assumed pods that wait for approval before they are bound, because a Permit plugin returned Wait
  * (kube-scheduler's waiting pods).
  */
-import type { Micros } from "../../base/units/time.js";
-import type { WaitingPod } from "./scheduling-queue.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { WaitingPod } from "./scheduling-queue.ts";
 
 export interface PodAwaitingPermit {
   readonly waiting: WaitingPod;

@@ -1,10 +1,10 @@
 /** Carries out the preemptions that the scheduler has decided on. */
-import { gracePeriodUs } from "../../kube/api/pods.js";
-import { isAtLeast } from "../../kube/api/version.js";
-import type { Nominator } from "../../policies/framework/nominator.js";
-import type { PodInfo } from "../../policies/framework/pod-info.js";
-import type { ApiClient, ClusterCore } from "../core.js";
-import type { WaitingPod } from "./scheduling-queue.js";
+import { gracePeriodUs } from "../../kube/api/pods.ts";
+import { isAtLeast } from "../../kube/api/version.ts";
+import type { Nominator } from "../../policies/framework/nominator.ts";
+import type { PodInfo } from "../../policies/framework/pod-info.ts";
+import type { ApiClient, ClusterCore } from "../core.ts";
+import type { WaitingPod } from "./scheduling-queue.ts";
 
 export class Preemptions {
   readonly #core: ClusterCore;

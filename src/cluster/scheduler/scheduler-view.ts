@@ -4,41 +4,41 @@
  * scheduler.ts.
  */
 
-import { assert, present } from "../../base/assert.js";
-import { everyPair } from "../../base/units/lists.js";
-import type { Micros } from "../../base/units/time.js";
-import { IdMap } from "../../engine/id-map.js";
-import { isTerminal } from "../../kube/api/pods.js";
-import { userOf } from "../../kube/api/workloads.js";
-import { SchedulerCache } from "../../policies/framework/cache.js";
-import type { Decision } from "../../policies/framework/decision.js";
-import { SchedulingFramework } from "../../policies/framework/framework.js";
-import { Gangs } from "../../policies/framework/gangs.js";
-import { JobTable } from "../../policies/framework/job-table.js";
-import type { Submission } from "../../policies/framework/jobs.js";
-import { type CompiledNode, compileNode } from "../../policies/framework/node.js";
-import { isTaintEvent } from "../../policies/framework/node-taints.js";
-import { Nominator } from "../../policies/framework/nominator.js";
-import type { Plugin, PluginFactory } from "../../policies/framework/plugin.js";
-import type { PodInfo } from "../../policies/framework/pod-info.js";
-import { PodShapes } from "../../policies/framework/pod-shapes.js";
-import type { DisruptionBudget } from "../../policies/framework/post-filter.js";
-import { ResourceTable } from "../../policies/framework/resources.js";
-import { ensureClaims, type VolumeTable } from "../../policies/framework/volumes.js";
-import { bindImmediateClaims } from "../../policies/kubernetes/volume-controller.js";
-import { bySchedulerName, MISSING_OBJECT_SCHEDULER_NAME } from "../../policies/profiles.js";
-import type { TopologyNode } from "../../topology/topology.js";
-import type { ClusterCore } from "../core.js";
-import type { PolicyModel } from "../model/model.js";
-import type { PodRecord } from "../store/records.js";
-import type { ClusterStore } from "../store/store.js";
-import type { ApiChange } from "../store/writes.js";
-import { ClusterDevices } from "./cluster-devices.js";
-import { scheduleAroundExpected } from "./expected-pods.js";
-import type { InitialPlacement } from "./initial-placement.js";
-import { JobQueue } from "./job-queue.js";
-import { ShapesByTemplate } from "./pod-shapes.js";
-import { type PodQueue, type QueueRules, SchedulingQueue, type WaitingPod } from "./scheduling-queue.js";
+import { assert, present } from "../../base/assert.ts";
+import { everyPair } from "../../base/units/lists.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { IdMap } from "../../engine/id-map.ts";
+import { isTerminal } from "../../kube/api/pods.ts";
+import { userOf } from "../../kube/api/workloads.ts";
+import { SchedulerCache } from "../../policies/framework/cache.ts";
+import type { Decision } from "../../policies/framework/decision.ts";
+import { SchedulingFramework } from "../../policies/framework/framework.ts";
+import { Gangs } from "../../policies/framework/gangs.ts";
+import { JobTable } from "../../policies/framework/job-table.ts";
+import type { Submission } from "../../policies/framework/jobs.ts";
+import { type CompiledNode, compileNode } from "../../policies/framework/node.ts";
+import { isTaintEvent } from "../../policies/framework/node-taints.ts";
+import { Nominator } from "../../policies/framework/nominator.ts";
+import type { Plugin, PluginFactory } from "../../policies/framework/plugin.ts";
+import type { PodInfo } from "../../policies/framework/pod-info.ts";
+import { PodShapes } from "../../policies/framework/pod-shapes.ts";
+import type { DisruptionBudget } from "../../policies/framework/post-filter.ts";
+import { ResourceTable } from "../../policies/framework/resources.ts";
+import { ensureClaims, type VolumeTable } from "../../policies/framework/volumes.ts";
+import { bindImmediateClaims } from "../../policies/kubernetes/volume-controller.ts";
+import { bySchedulerName, MISSING_OBJECT_SCHEDULER_NAME } from "../../policies/profiles.ts";
+import type { TopologyNode } from "../../topology/topology.ts";
+import type { ClusterCore } from "../core.ts";
+import type { PolicyModel } from "../model/model.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ClusterStore } from "../store/store.ts";
+import type { ApiChange } from "../store/writes.ts";
+import { ClusterDevices } from "./cluster-devices.ts";
+import { scheduleAroundExpected } from "./expected-pods.ts";
+import type { InitialPlacement } from "./initial-placement.ts";
+import { JobQueue } from "./job-queue.ts";
+import { ShapesByTemplate } from "./pod-shapes.ts";
+import { type PodQueue, type QueueRules, SchedulingQueue, type WaitingPod } from "./scheduling-queue.ts";
 
 /** The scheduler's configuration, and the state that survives a change of leader. */
 export interface SchedulerSetup {

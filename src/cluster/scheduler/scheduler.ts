@@ -8,35 +8,35 @@
  * (measured).
  */
 
-import { present } from "../../base/assert.js";
-import type { Measurement } from "../../base/metrics/metric-table.js";
-import { podLevelReason } from "../../base/metrics/pending-reasons.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { Inbox } from "../../engine/paused-process.js";
-import type { Taint } from "../../kube/api/tolerations.js";
-import type { Decision } from "../../policies/framework/decision.js";
-import type { FilterDiagnosis } from "../../policies/framework/diagnosis.js";
-import { pendingReasonsOf } from "../../policies/framework/failure.js";
-import { isGangMember } from "../../policies/framework/gangs.js";
-import type { PluginFactory } from "../../policies/framework/plugin.js";
-import type { PodInfo } from "../../policies/framework/pod-info.js";
-import type { DisruptionBudget } from "../../policies/framework/post-filter.js";
-import { VolumeTable } from "../../policies/framework/volumes.js";
-import { bindImmediateClaims, bindPodVolumes } from "../../policies/kubernetes/volume-controller.js";
-import type { ApiClient, ClusterCore } from "../core.js";
-import type { PolicyModel } from "../model/model.js";
-import type { PodRecord } from "../store/records.js";
-import type { ApiChange } from "../store/writes.js";
-import { ClusterDevices } from "./cluster-devices.js";
-import { DeviceUsage } from "./device-usage.js";
-import { InitialPlacement } from "./initial-placement.js";
-import { JobQueue } from "./job-queue.js";
-import { ObstacleFinder } from "./obstacles.js";
-import { type PodAwaitingPermit, PodsAwaitingPermit } from "./pods-awaiting-permit.js";
-import { Preemptions } from "./preemptions.js";
-import { provisionerNodes, type SchedulerSetup, SchedulerView } from "./scheduler-view.js";
-import { attemptCostUs } from "./scheduling-cost.js";
-import type { WaitingPod } from "./scheduling-queue.js";
+import { present } from "../../base/assert.ts";
+import type { Measurement } from "../../base/metrics/metric-table.ts";
+import { podLevelReason } from "../../base/metrics/pending-reasons.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { Inbox } from "../../engine/paused-process.ts";
+import type { Taint } from "../../kube/api/tolerations.ts";
+import type { Decision } from "../../policies/framework/decision.ts";
+import type { FilterDiagnosis } from "../../policies/framework/diagnosis.ts";
+import { pendingReasonsOf } from "../../policies/framework/failure.ts";
+import { isGangMember } from "../../policies/framework/gangs.ts";
+import type { PluginFactory } from "../../policies/framework/plugin.ts";
+import type { PodInfo } from "../../policies/framework/pod-info.ts";
+import type { DisruptionBudget } from "../../policies/framework/post-filter.ts";
+import { VolumeTable } from "../../policies/framework/volumes.ts";
+import { bindImmediateClaims, bindPodVolumes } from "../../policies/kubernetes/volume-controller.ts";
+import type { ApiClient, ClusterCore } from "../core.ts";
+import type { PolicyModel } from "../model/model.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ApiChange } from "../store/writes.ts";
+import { ClusterDevices } from "./cluster-devices.ts";
+import { DeviceUsage } from "./device-usage.ts";
+import { InitialPlacement } from "./initial-placement.ts";
+import { JobQueue } from "./job-queue.ts";
+import { ObstacleFinder } from "./obstacles.ts";
+import { type PodAwaitingPermit, PodsAwaitingPermit } from "./pods-awaiting-permit.ts";
+import { Preemptions } from "./preemptions.ts";
+import { provisionerNodes, type SchedulerSetup, SchedulerView } from "./scheduler-view.ts";
+import { attemptCostUs } from "./scheduling-cost.ts";
+import type { WaitingPod } from "./scheduling-queue.ts";
 
 /** The subjects of a `scheduler-flush` event, which say what to flush. */
 const BACKOFF = 0;

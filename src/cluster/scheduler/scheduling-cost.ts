@@ -8,9 +8,9 @@
  * 680 for basic pods, 570 with preemption, 220 with node affinity, 460 with required and 340 with preferred
  * topology spreading, 60 with pod anti-affinity, and 35 with pod affinity.
  */
-import type { Decision } from "../../policies/framework/decision.js";
-import type { PodShape } from "../../policies/framework/pod-info.js";
-import type { SchedulerModel } from "../model/control-plane.js";
+import type { Decision } from "../../policies/framework/decision.ts";
+import type { PodShape } from "../../policies/framework/pod-info.ts";
+import type { SchedulerModel } from "../model/control-plane.ts";
 
 /** The cost of an attempt that binds nothing, relative to `cycleUs`. */
 const UNSCHEDULABLE_FACTOR = 0.2;

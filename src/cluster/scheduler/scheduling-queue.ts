@@ -8,14 +8,14 @@
  * 1 s and doubles with each rejection, up to 10 s. While the active queue is empty, pods are popped from the
  * back-off queue early (SchedulerPopFromBackoffQ), except those that back off after an error.
  */
-import { assert } from "../../base/assert.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { IdMap } from "../../engine/id-map.js";
-import type { ClusterEvent, QueueEvent } from "../../policies/framework/cluster-events.js";
-import type { QueuedPod } from "../../policies/framework/plugin.js";
-import type { PodInfo } from "../../policies/framework/pod-info.js";
-import type { PodRecord } from "../store/records.js";
-import { Heap } from "./heap.js";
+import { assert } from "../../base/assert.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { IdMap } from "../../engine/id-map.ts";
+import type { ClusterEvent, QueueEvent } from "../../policies/framework/cluster-events.ts";
+import type { QueuedPod } from "../../policies/framework/plugin.ts";
+import type { PodInfo } from "../../policies/framework/pod-info.ts";
+import type { PodRecord } from "../store/records.ts";
+import { Heap } from "./heap.ts";
 
 export interface QueueLimits {
   readonly backoffInitialUs: Micros;

@@ -1,5 +1,5 @@
 /** The log of all changes to API objects. A watcher's progress is its position in this log. */
-import type { ApiChange, ChangeListener } from "./writes.js";
+import type { ApiChange, ChangeListener } from "./writes.ts";
 
 export class ChangeLog {
   /** The changes in order. A change's revision is `forgottenCount` + its index + 1. */

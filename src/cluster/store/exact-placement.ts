@@ -2,9 +2,9 @@
  * Gives the nodes of `workload.placement[].exact` to the pods of each workload, until the first failure begins.
  * It also gives the pods of an `updated` DaemonSet their age.
  */
-import type { Micros } from "../../base/units/time.js";
-import type { Model } from "../model/model.js";
-import type { PodRecord } from "./records.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { Model } from "../model/model.ts";
+import type { PodRecord } from "./records.ts";
 
 export class ExactPlacement {
   /** The running pods of a snapshot that start on another node. The scheduler has yet to check them. */

@@ -3,12 +3,12 @@
  * time.
  */
 
-import { isStep } from "../../base/step-kinds.js";
-import type { Micros } from "../../base/units/time.js";
-import type { Model } from "../model/model.js";
-import { applyInitialObjects } from "./initial-objects.js";
-import { ClusterStore } from "./store.js";
-import type { ApiWrite, TimedWrite } from "./writes.js";
+import { isStep } from "../../base/step-kinds.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { Model } from "../model/model.ts";
+import { applyInitialObjects } from "./initial-objects.ts";
+import { ClusterStore } from "./store.ts";
+import type { ApiWrite, TimedWrite } from "./writes.ts";
 
 type Step =
   | TimedWrite

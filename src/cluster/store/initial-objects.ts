@@ -5,18 +5,18 @@
  * owner reference, and the pods keep their nodes.
  */
 
-import { assert, present, unreachable } from "../../base/assert.js";
-import { type Micros, parseDuration, SECOND } from "../../base/units/time.js";
-import type { PodDisruptionBudget } from "../../kube/api/disruptions.js";
-import type { ObjectMeta } from "../../kube/api/metadata.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { countedSpec, gracePeriodUs, isTerminal, type Pod, type PodTemplate } from "../../kube/api/pods.js";
-import { compileMatchLabels } from "../../kube/api/selectors.js";
-import type { Service } from "../../kube/api/services.js";
-import { ANNOTATION_REVISION, DURATION_ANNOTATION, TAINT_UNSCHEDULABLE } from "../../kube/api/well-known.js";
-import type { ReplicaSet, WorkloadObject } from "../../kube/api/workloads.js";
-import { daemonPodTemplate } from "../../kube/rules/daemon-pods.js";
-import { isSubmitted, jobPodTemplate, statefulPodOrdinal } from "../../kube/rules/desired-pods.js";
+import { assert, present, unreachable } from "../../base/assert.ts";
+import { type Micros, parseDuration, SECOND } from "../../base/units/time.ts";
+import type { PodDisruptionBudget } from "../../kube/api/disruptions.ts";
+import type { ObjectMeta } from "../../kube/api/metadata.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { countedSpec, gracePeriodUs, isTerminal, type Pod, type PodTemplate } from "../../kube/api/pods.ts";
+import { compileMatchLabels } from "../../kube/api/selectors.ts";
+import type { Service } from "../../kube/api/services.ts";
+import { ANNOTATION_REVISION, DURATION_ANNOTATION, TAINT_UNSCHEDULABLE } from "../../kube/api/well-known.ts";
+import type { ReplicaSet, WorkloadObject } from "../../kube/api/workloads.ts";
+import { daemonPodTemplate } from "../../kube/rules/daemon-pods.ts";
+import { isSubmitted, jobPodTemplate, statefulPodOrdinal } from "../../kube/rules/desired-pods.ts";
 import {
   isWorkload,
   type ManagedBy,
@@ -26,23 +26,23 @@ import {
   type WorkloadController,
   withController,
   workloadKindOf,
-} from "../../kube/rules/workload-kinds.js";
-import { KueueJobs } from "../../policies/kueue/jobs.js";
-import { startsAsEndpoint } from "../applications/rules/labels.js";
-import { isActive } from "../controllers/pods.js";
-import type { Model } from "../model/model.js";
-import { hasTaint, MEMORY_PRESSURE_NO_SCHEDULE } from "../nodes/node-taints.js";
-import { ExactPlacement } from "./exact-placement.js";
-import { jobRecord } from "./job-record.js";
+} from "../../kube/rules/workload-kinds.ts";
+import { KueueJobs } from "../../policies/kueue/jobs.ts";
+import { startsAsEndpoint } from "../applications/rules/labels.ts";
+import { isActive } from "../controllers/pods.ts";
+import type { Model } from "../model/model.ts";
+import { hasTaint, MEMORY_PRESSURE_NO_SCHEDULE } from "../nodes/node-taints.ts";
+import { ExactPlacement } from "./exact-placement.ts";
+import { jobRecord } from "./job-record.ts";
 import {
   EMPTY_REPLICA_SET_STATUS,
   type JobRecord,
   type PodRecord,
   type ReplicaSetRecord,
   type Writable,
-} from "./records.js";
-import type { ClusterStore } from "./store.js";
-import type { StoreTables } from "./tables.js";
+} from "./records.ts";
+import type { ClusterStore } from "./store.ts";
+import type { StoreTables } from "./tables.ts";
 
 const UNSCHEDULABLE_TAINT = {
   key: TAINT_UNSCHEDULABLE,

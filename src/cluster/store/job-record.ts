@@ -1,9 +1,9 @@
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { userOf } from "../../kube/api/workloads.js";
-import { jobProgress } from "../../kube/rules/desired-pods.js";
-import { timeLimitSeconds } from "../../policies/kueue/jobs.js";
-import type { JobRecord, PodRecord, Writable } from "./records.js";
-import type { NewJob } from "./writes.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { userOf } from "../../kube/api/workloads.ts";
+import { jobProgress } from "../../kube/rules/desired-pods.ts";
+import { timeLimitSeconds } from "../../policies/kueue/jobs.ts";
+import type { JobRecord, PodRecord, Writable } from "./records.ts";
+import type { NewJob } from "./writes.ts";
 
 /** Returns the record of a Job that is not suspended and has no pods yet. */
 export function jobRecord(job: NewJob, id: number, createdUs: Micros): Writable<JobRecord> {

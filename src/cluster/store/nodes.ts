@@ -1,11 +1,11 @@
 /** Node objects in the store: their creation and deletion, conditions, taints and resource versions. */
-import type { Taint } from "../../kube/api/tolerations.js";
-import { TAINT_NOT_READY } from "../../kube/api/well-known.js";
-import { hasTaint } from "../nodes/node-taints.js";
-import type { ChangeLog } from "./changes.js";
-import type { NodeReady, NodeRecord, Writable } from "./records.js";
-import { recordAt, type StoreTables } from "./tables.js";
-import type { ApplyOutcome } from "./writes.js";
+import type { Taint } from "../../kube/api/tolerations.ts";
+import { TAINT_NOT_READY } from "../../kube/api/well-known.ts";
+import { hasTaint } from "../nodes/node-taints.ts";
+import type { ChangeLog } from "./changes.ts";
+import type { NodeReady, NodeRecord, Writable } from "./records.ts";
+import { recordAt, type StoreTables } from "./tables.ts";
+import type { ApplyOutcome } from "./writes.ts";
 
 const NOT_READY_NO_SCHEDULE: Taint = {
   key: TAINT_NOT_READY,

@@ -3,25 +3,25 @@
  * analysis.
  */
 
-import { present } from "../../base/assert.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { KueueWorkload } from "../../kube/api/kueue.js";
-import { newMetadata, type ObjectMeta, type OwnerReference } from "../../kube/api/metadata.js";
-import type { Node } from "../../kube/api/nodes.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { beforeKubeletAdmission, type Pod } from "../../kube/api/pods.js";
-import type { ReplicaSet } from "../../kube/api/workloads.js";
-import { WORKLOAD_KINDS } from "../../kube/rules/workload-kinds.js";
-import type { PluginFactory } from "../../policies/framework/plugin.js";
-import { KueueJobs } from "../../policies/kueue/jobs.js";
-import type { Workload } from "../../policies/kueue/types.js";
-import { registryWith } from "../../policies/registry.js";
-import type { TopologyNode } from "../../topology/topology.js";
-import type { Cluster } from "../cluster.js";
-import type { Model, PolicyModel } from "../model/model.js";
-import { specOf } from "../scheduler/pod-shapes.js";
-import { clustersIn, simulatedUntil } from "../simulate.js";
-import type { NodeRecord, PodRecord, ReplicaSetRecord } from "./records.js";
+import { present } from "../../base/assert.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { KueueWorkload } from "../../kube/api/kueue.ts";
+import { newMetadata, type ObjectMeta, type OwnerReference } from "../../kube/api/metadata.ts";
+import type { Node } from "../../kube/api/nodes.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { beforeKubeletAdmission, type Pod } from "../../kube/api/pods.ts";
+import type { ReplicaSet } from "../../kube/api/workloads.ts";
+import { WORKLOAD_KINDS } from "../../kube/rules/workload-kinds.ts";
+import type { PluginFactory } from "../../policies/framework/plugin.ts";
+import { KueueJobs } from "../../policies/kueue/jobs.ts";
+import type { Workload } from "../../policies/kueue/types.ts";
+import { registryWith } from "../../policies/registry.ts";
+import type { TopologyNode } from "../../topology/topology.ts";
+import type { Cluster } from "../cluster.ts";
+import type { Model, PolicyModel } from "../model/model.ts";
+import { specOf } from "../scheduler/pod-shapes.ts";
+import { clustersIn, simulatedUntil } from "../simulate.ts";
+import type { NodeRecord, PodRecord, ReplicaSetRecord } from "./records.ts";
 
 /**
  * Simulates one replication up to `atUs`, and returns the API objects. Nodes, pods, ReplicaSets and volumes

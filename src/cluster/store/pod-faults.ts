@@ -1,7 +1,7 @@
 /** Remembers which pods of a snapshot are broken, and which new pods inherit their fault. */
-import type { PodFault } from "../../kube/api/pod-faults.js";
-import type { PodPhase } from "../../kube/api/pods.js";
-import type { PodRecord } from "./records.js";
+import type { PodFault } from "../../kube/api/pod-faults.ts";
+import type { PodPhase } from "../../kube/api/pods.ts";
+import type { PodRecord } from "./records.ts";
 
 /** A fault, and the phase in which it keeps its pods. The phase decides whether an eviction needs a budget's consent. */
 export interface HeldFault extends PodFault {

@@ -3,16 +3,16 @@
  * rejects writes as the API server does, and keeps track of the pods of each owner and each node.
  */
 
-import { NO_REASONS } from "../../base/metrics/pending-reasons.js";
-import type { Micros } from "../../base/units/time.js";
-import { gracePeriodUs, isTerminal, type PodTemplate } from "../../kube/api/pods.js";
-import type { ChangeLog } from "./changes.js";
-import type { PodRecord, Writable } from "./records.js";
-import type { ServiceStorage } from "./services.js";
-import { StoredPod } from "./stored-pod.js";
-import { recordAt, type StoreTables } from "./tables.js";
-import type { WorkloadStorage } from "./workloads.js";
-import type { ApiWrite, ApplyOutcome, NewPod } from "./writes.js";
+import { NO_REASONS } from "../../base/metrics/pending-reasons.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { gracePeriodUs, isTerminal, type PodTemplate } from "../../kube/api/pods.ts";
+import type { ChangeLog } from "./changes.ts";
+import type { PodRecord, Writable } from "./records.ts";
+import type { ServiceStorage } from "./services.ts";
+import { StoredPod } from "./stored-pod.ts";
+import { recordAt, type StoreTables } from "./tables.ts";
+import type { WorkloadStorage } from "./workloads.ts";
+import type { ApiWrite, ApplyOutcome, NewPod } from "./writes.ts";
 
 export class PodStorage {
   /** The pods that are not removed, in order of creation. */

@@ -3,16 +3,16 @@
  * the store changes them (through {@link Writable}).
  */
 
-import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
-import type { Micros } from "../../base/units/time.js";
-import type { IntOrPercent } from "../../kube/api/int-or-percent.js";
-import type { LabelSelector, Labels } from "../../kube/api/metadata.js";
-import type { PodPhase, PodTemplate } from "../../kube/api/pods.js";
-import type { ServiceRouting } from "../../kube/api/services.js";
-import type { Taint } from "../../kube/api/tolerations.js";
-import type { Job, StatefulMember } from "../../kube/api/workloads.js";
-import type { RolloutProgress } from "../controllers/deployment-progress.js";
-import type { EndpointDetails } from "../traffic/rules/endpoint-choice.js";
+import type { PendingReasons } from "../../base/metrics/pending-reasons.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { IntOrPercent } from "../../kube/api/int-or-percent.ts";
+import type { LabelSelector, Labels } from "../../kube/api/metadata.ts";
+import type { PodPhase, PodTemplate } from "../../kube/api/pods.ts";
+import type { ServiceRouting } from "../../kube/api/services.ts";
+import type { Taint } from "../../kube/api/tolerations.ts";
+import type { Job, StatefulMember } from "../../kube/api/workloads.ts";
+import type { RolloutProgress } from "../controllers/deployment-progress.ts";
+import type { EndpointDetails } from "../traffic/rules/endpoint-choice.ts";
 
 export type NodeReady = "True" | "False" | "Unknown";
 

@@ -8,14 +8,14 @@
  * corrects it.
  */
 
-import type { Micros } from "../../base/units/time.js";
-import { isTerminal } from "../../kube/api/pods.js";
-import type { ChangeLog } from "./changes.js";
-import type { NodeStorage } from "./nodes.js";
-import type { PodStorage } from "./pods.js";
-import type { PodRecord } from "./records.js";
-import type { ServiceStorage } from "./services.js";
-import { recordAt, type StoreTables } from "./tables.js";
+import type { Micros } from "../../base/units/time.ts";
+import { isTerminal } from "../../kube/api/pods.ts";
+import type { ChangeLog } from "./changes.ts";
+import type { NodeStorage } from "./nodes.ts";
+import type { PodStorage } from "./pods.ts";
+import type { PodRecord } from "./records.ts";
+import type { ServiceStorage } from "./services.ts";
+import { recordAt, type StoreTables } from "./tables.ts";
 
 /** The parts of the store that a restore writes to. */
 interface StoreParts {

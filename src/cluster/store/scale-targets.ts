@@ -1,8 +1,8 @@
 /** Finds the record of a workload that has replicas, for `kubectl scale` and HorizontalPodAutoscalers. */
-import { subjectOf, workloadKindOf } from "../../kube/rules/workload-kinds.js";
-import type { DaemonSetRecord, DeploymentRecord, ReplicaSetRecord, StatefulSetRecord } from "./records.js";
-import type { ClusterStore } from "./store.js";
-import type { ScalableKind } from "./writes.js";
+import { subjectOf, workloadKindOf } from "../../kube/rules/workload-kinds.ts";
+import type { DaemonSetRecord, DeploymentRecord, ReplicaSetRecord, StatefulSetRecord } from "./records.ts";
+import type { ClusterStore } from "./store.ts";
+import type { ScalableKind } from "./writes.ts";
 
 export interface ScaleTarget {
   /** The workload's controller, which determines the table that `id` indexes. */

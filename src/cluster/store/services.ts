@@ -1,11 +1,11 @@
 /** Services in the store: the pods that they select, and their endpoints. */
 
-import type { Labels } from "../../kube/api/metadata.js";
-import { SelectorIndex } from "../../kube/api/selector-index.js";
-import type { EndpointDetails } from "../traffic/rules/endpoint-choice.js";
-import type { ChangeLog } from "./changes.js";
-import { recordAt, type StoreTables } from "./tables.js";
-import type { ApplyOutcome } from "./writes.js";
+import type { Labels } from "../../kube/api/metadata.ts";
+import { SelectorIndex } from "../../kube/api/selector-index.ts";
+import type { EndpointDetails } from "../traffic/rules/endpoint-choice.ts";
+import type { ChangeLog } from "./changes.ts";
+import { recordAt, type StoreTables } from "./tables.ts";
+import type { ApplyOutcome } from "./writes.ts";
 
 const matchesNothing = (): boolean => false;
 

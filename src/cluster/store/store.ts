@@ -7,17 +7,17 @@
  * kind in `pods.ts`, `nodes.ts`, `workloads.ts` and `services.ts`.
  */
 
-import { assert, unreachable } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import { BudgetCounts } from "../controllers/budget-counts.js";
-import { mayEvict } from "../controllers/pod-disruption-budget.js";
-import type { RevisionDefect } from "../model/workload.js";
-import type { ClusterDevices } from "../scheduler/cluster-devices.js";
-import { ChangeLog } from "./changes.js";
-import type { ExactPlacement } from "./exact-placement.js";
-import { NodeStorage } from "./nodes.js";
-import { PodFaults } from "./pod-faults.js";
-import { PodStorage } from "./pods.js";
+import { assert, unreachable } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { BudgetCounts } from "../controllers/budget-counts.ts";
+import { mayEvict } from "../controllers/pod-disruption-budget.ts";
+import type { RevisionDefect } from "../model/workload.ts";
+import type { ClusterDevices } from "../scheduler/cluster-devices.ts";
+import { ChangeLog } from "./changes.ts";
+import type { ExactPlacement } from "./exact-placement.ts";
+import { NodeStorage } from "./nodes.ts";
+import { PodFaults } from "./pod-faults.ts";
+import { PodStorage } from "./pods.ts";
 import type {
   DaemonSetRecord,
   DeploymentRecord,
@@ -29,12 +29,12 @@ import type {
   ReplicaSetRecord,
   ServiceRecord,
   StatefulSetRecord,
-} from "./records.js";
-import { restoreObjects } from "./restore.js";
-import { ServiceStorage } from "./services.js";
-import { recordAt, StoreTables } from "./tables.js";
-import { WorkloadStorage } from "./workloads.js";
-import type { ApiChange, ApiWrite, ApplyOutcome, ChangeListener, NewPod, TimedWrite } from "./writes.js";
+} from "./records.ts";
+import { restoreObjects } from "./restore.ts";
+import { ServiceStorage } from "./services.ts";
+import { recordAt, StoreTables } from "./tables.ts";
+import { WorkloadStorage } from "./workloads.ts";
+import type { ApiChange, ApiWrite, ApplyOutcome, ChangeListener, NewPod, TimedWrite } from "./writes.ts";
 
 export class ClusterStore {
   readonly #tables = new StoreTables();

@@ -1,10 +1,10 @@
 /** The store's implementation of {@link PodRecord}, which documents the fields. */
 
-import { NO_REASONS } from "../../base/metrics/pending-reasons.js";
-import type { Micros } from "../../base/units/time.js";
-import type { PodTemplate } from "../../kube/api/pods.js";
-import type { PodRecord } from "./records.js";
-import type { NewPod } from "./writes.js";
+import { NO_REASONS } from "../../base/metrics/pending-reasons.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { PodTemplate } from "../../kube/api/pods.ts";
+import type { PodRecord } from "./records.ts";
+import type { NewPod } from "./writes.ts";
 
 /**
  * Time fields are assigned in the constructor instead of by initialisers, for performance. V8 chooses a

@@ -2,7 +2,7 @@
  * The API objects by kind and id. The modules of the store share these tables, and nothing else writes to
  * them once the run has started.
  */
-import { AssertionError } from "../../base/assert.js";
+import { AssertionError } from "../../base/assert.ts";
 import type {
   DaemonSetRecord,
   DeploymentRecord,
@@ -14,7 +14,7 @@ import type {
   ServiceRecord,
   StatefulSetRecord,
   Writable,
-} from "./records.js";
+} from "./records.ts";
 
 /** The id of a record is its index in its table. */
 export class StoreTables {

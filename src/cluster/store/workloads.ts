@@ -3,13 +3,13 @@
  * create, and each workload's set of pods.
  */
 
-import { unreachable } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import { LABEL_POD_TEMPLATE_HASH } from "../../kube/api/well-known.js";
-import type { RolloutProgress } from "../controllers/deployment-progress.js";
-import type { RevisionDefect } from "../model/workload.js";
-import type { ChangeLog } from "./changes.js";
-import { jobRecord, wasSuspended } from "./job-record.js";
+import { unreachable } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { LABEL_POD_TEMPLATE_HASH } from "../../kube/api/well-known.ts";
+import type { RolloutProgress } from "../controllers/deployment-progress.ts";
+import type { RevisionDefect } from "../model/workload.ts";
+import type { ChangeLog } from "./changes.ts";
+import { jobRecord, wasSuspended } from "./job-record.ts";
 import {
   type DaemonSetRecord,
   type DeploymentRecord,
@@ -22,9 +22,9 @@ import {
   type StatefulSetRecord,
   type StatefulSetStatus,
   type Writable,
-} from "./records.js";
-import { recordAt, type StoreTables } from "./tables.js";
-import type { ApiWrite, ApplyOutcome, NewJob, ScalableKind } from "./writes.js";
+} from "./records.ts";
+import { recordAt, type StoreTables } from "./tables.ts";
+import type { ApiWrite, ApplyOutcome, NewJob, ScalableKind } from "./writes.ts";
 
 export class WorkloadStorage {
   readonly #tables: StoreTables;

@@ -1,14 +1,14 @@
 /** The writes that the API accepts, and the changes that its watchers receive. */
 
-import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
-import type { Micros } from "../../base/units/time.js";
-import type { PodPhase, PodTemplate } from "../../kube/api/pods.js";
-import type { Taint } from "../../kube/api/tolerations.js";
-import type { Job } from "../../kube/api/workloads.js";
-import type { LoggedJob } from "../../kube/traces/format.js";
-import type { RolloutProgress } from "../controllers/deployment-progress.js";
-import type { RevisionDefect } from "../model/workload.js";
-import type { EndpointDetails } from "../traffic/rules/endpoint-choice.js";
+import type { PendingReasons } from "../../base/metrics/pending-reasons.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { PodPhase, PodTemplate } from "../../kube/api/pods.ts";
+import type { Taint } from "../../kube/api/tolerations.ts";
+import type { Job } from "../../kube/api/workloads.ts";
+import type { LoggedJob } from "../../kube/traces/format.ts";
+import type { RolloutProgress } from "../controllers/deployment-progress.ts";
+import type { RevisionDefect } from "../model/workload.ts";
+import type { EndpointDetails } from "../traffic/rules/endpoint-choice.ts";
 import type {
   JobFailureReason,
   NodeReady,
@@ -16,7 +16,7 @@ import type {
   PodRecord,
   ReplicaSetStatus,
   StatefulSetStatus,
-} from "./records.js";
+} from "./records.ts";
 
 /** The fields from which a pod is created. */
 export interface NewPod {

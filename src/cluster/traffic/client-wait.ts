@@ -4,11 +4,11 @@
  * An `nginx` entry point, the `redispatch` of a `loadBalancer` and the `ejection` of an ingress controller use the
  * shortest client `timeout` of all Services.
  */
-import type { Micros } from "../../base/units/time.js";
-import type { RetryPolicy } from "../entry-points/entry-point.js";
-import type { Model } from "../model/model.js";
-import type { TrafficModel } from "../model/network.js";
-import { SILENCE_US } from "../network/rules/outcome.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { RetryPolicy } from "../entry-points/entry-point.ts";
+import type { Model } from "../model/model.ts";
+import type { TrafficModel } from "../model/network.ts";
+import { SILENCE_US } from "../network/rules/outcome.ts";
 
 export function clientWaitUs({ load }: Model, { namespace, service }: TrafficModel): Micros {
   const timeoutUs = load?.users.get(`${namespace}/${service}`)?.timeoutUs ?? Infinity;

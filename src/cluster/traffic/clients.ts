@@ -1,16 +1,16 @@
 /** The clients of each Service: where their requests enter the cluster, how they are retried, and how many succeed. */
-import type { Micros } from "../../base/units/time.js";
-import { clusterOfCentre } from "../../topology/topology.js";
-import type { ClusterCore } from "../core.js";
-import type { CentreFraction } from "../entry-points/entry-point.js";
-import { type EntryLoss, EntryPointChain } from "../entry-points/entry-point-chain.js";
-import type { TrafficModel } from "../model/network.js";
-import { clientWaitUs, retriesWithin } from "./client-wait.js";
-import type { Flow, Flows } from "./flows.js";
-import { IN_CLUSTER, inClusterEntries } from "./in-cluster-clients.js";
-import type { RequestOutcomes } from "./request-outcomes.js";
-import { type Client, internalClient, KEEP_ALIVE, type KnownTargets, NO_RETRY } from "./request-path.js";
-import type { UserEntries } from "./user-entry.js";
+import type { Micros } from "../../base/units/time.ts";
+import { clusterOfCentre } from "../../topology/topology.ts";
+import type { ClusterCore } from "../core.ts";
+import type { CentreFraction } from "../entry-points/entry-point.ts";
+import { type EntryLoss, EntryPointChain } from "../entry-points/entry-point-chain.ts";
+import type { TrafficModel } from "../model/network.ts";
+import { clientWaitUs, retriesWithin } from "./client-wait.ts";
+import type { Flow, Flows } from "./flows.ts";
+import { IN_CLUSTER, inClusterEntries } from "./in-cluster-clients.ts";
+import type { RequestOutcomes } from "./request-outcomes.ts";
+import { type Client, internalClient, KEEP_ALIVE, type KnownTargets, NO_RETRY } from "./request-path.ts";
+import type { UserEntries } from "./user-entry.ts";
 
 /** The name under which the keep-alive connections of a Service's users are tracked. */
 export const USERS = "users";

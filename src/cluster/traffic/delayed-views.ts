@@ -3,9 +3,9 @@
  * failed or recovered. A view is one observed up-or-down state, which follows the real state after a delay.
  * If the real state changes back before the delay has passed, the view does not change at all.
  */
-import { assert } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
+import { assert } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
 
 /** A time later than the end of any run. */
 const NEVER_US = 2 ** 52;

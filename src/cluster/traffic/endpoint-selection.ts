@@ -1,13 +1,13 @@
 /** Decides which pods get the requests that enter the cluster at a centre, or that a pod sends from its node. */
-import type { ClusterCore } from "../core.js";
-import type { ObservedEndpoints } from "./endpoints.js";
+import type { ClusterCore } from "../core.ts";
+import type { ObservedEndpoints } from "./endpoints.ts";
 import {
   clusterEndpoints,
   type EndpointLocations,
   localEndpoints,
   readyEndpoints,
   type ServiceEndpoints,
-} from "./rules/endpoint-choice.js";
+} from "./rules/endpoint-choice.ts";
 
 /** A fraction of the requests, which is spread evenly over `pods`. It fails if there are none. */
 export interface EndpointGroup {

@@ -1,11 +1,11 @@
 /** The two views of a Service: the endpoints that the proxies know, and the pods that really serve. */
 
-import type { StorageFault } from "../../base/metrics/storage-faults.js";
-import type { NamedOutage as ApplicationOutage } from "../applications/application.js";
-import type { Commit } from "../applications/commit.js";
-import type { PodRecord } from "../store/records.js";
-import type { ExternalServices } from "./external-services.js";
-import type { EndpointDetails } from "./rules/endpoint-choice.js";
+import type { StorageFault } from "../../base/metrics/storage-faults.ts";
+import type { NamedOutage as ApplicationOutage } from "../applications/application.ts";
+import type { Commit } from "../applications/commit.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ExternalServices } from "./external-services.ts";
+import type { EndpointDetails } from "./rules/endpoint-choice.ts";
 
 /** The endpoints in the proxies' view, which lags behind the real state. */
 export interface ObservedEndpoints {

@@ -1,6 +1,6 @@
 /** Follows the centres from which pods call a service outside the cluster. */
-import type { ClusterCore } from "../core.js";
-import type { PodRecord } from "../store/records.js";
+import type { ClusterCore } from "../core.ts";
+import type { PodRecord } from "../store/records.ts";
 
 export class ExternalCallers {
   readonly #core: ClusterCore;

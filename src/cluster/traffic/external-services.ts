@@ -2,18 +2,18 @@
  * Leads requests to the services outside the cluster. Such a Service has one endpoint: the replica to which its callers'
  * address points. That replica has the form of a pod without a node, so the rest of the request path applies to it.
  */
-import { present } from "../../base/assert.js";
-import type { Cause } from "../../base/metrics/causes.js";
-import { conditionCauseText } from "../../base/metrics/conditions.js";
-import type { Micros } from "../../base/units/time.js";
-import type { Commit, Commits } from "../applications/commit.js";
-import { type PlacedState, type PlacedStore, processOf } from "../applications/placed-store.js";
-import type { PlacedStores } from "../applications/placed-stores.js";
-import type { ClusterCore } from "../core.js";
-import type { ExternalModel } from "../model/external.js";
-import type { PodRecord } from "../store/records.js";
-import { ExternalCallers } from "./external-callers.js";
-import type { Fate } from "./request-path.js";
+import { present } from "../../base/assert.ts";
+import type { Cause } from "../../base/metrics/causes.ts";
+import { conditionCauseText } from "../../base/metrics/conditions.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { Commit, Commits } from "../applications/commit.ts";
+import { type PlacedState, type PlacedStore, processOf } from "../applications/placed-store.ts";
+import type { PlacedStores } from "../applications/placed-stores.ts";
+import type { ClusterCore } from "../core.ts";
+import type { ExternalModel } from "../model/external.ts";
+import type { PodRecord } from "../store/records.ts";
+import { ExternalCallers } from "./external-callers.ts";
+import type { Fate } from "./request-path.ts";
 
 interface Entry {
   readonly service: number;

@@ -1,15 +1,15 @@
 /** Keeps the causes of each flow's failures up to date. */
-import type { Cause } from "../../base/metrics/causes.js";
-import { clusterOfCentre } from "../../topology/topology.js";
-import type { ClusterCore } from "../core.js";
-import type { EntryPointChain } from "../entry-points/entry-point-chain.js";
-import { Blame } from "../requests/blame.js";
-import type { PathDiagnosis } from "../requests/path-diagnosis.js";
-import type { Requests } from "../requests/requests.js";
-import { withCallees } from "../results/dependencies.js";
-import { type Clients, USERS } from "./clients.js";
-import { FAILURE_RATE_MIN, type Flow, type Flows } from "./flows.js";
-import type { UserEntries } from "./user-entry.js";
+import type { Cause } from "../../base/metrics/causes.ts";
+import { clusterOfCentre } from "../../topology/topology.ts";
+import type { ClusterCore } from "../core.ts";
+import type { EntryPointChain } from "../entry-points/entry-point-chain.ts";
+import { Blame } from "../requests/blame.ts";
+import type { PathDiagnosis } from "../requests/path-diagnosis.ts";
+import type { Requests } from "../requests/requests.ts";
+import { withCallees } from "../results/dependencies.ts";
+import { type Clients, USERS } from "./clients.ts";
+import { FAILURE_RATE_MIN, type Flow, type Flows } from "./flows.ts";
+import type { UserEntries } from "./user-entry.ts";
 
 /** Above this failure rate, health checks withdraw a centre (entry-points/rules/checkers.ts). */
 const WITHDRAWN_FAILURE_RATE = 0.65;

@@ -1,9 +1,9 @@
 /** The flow of user requests to each Service, and its integration over time into request counts. */
-import { fail } from "../../base/assert.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import { Blame } from "../requests/blame.js";
-import type { Requests } from "../requests/requests.js";
+import { fail } from "../../base/assert.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import { Blame } from "../requests/blame.ts";
+import type { Requests } from "../requests/requests.ts";
 
 const NO_BLAME = new Blame();
 /** A smaller failure rate is a rounding error. */

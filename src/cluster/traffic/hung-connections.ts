@@ -7,15 +7,15 @@
  * callers' cached address has expired, so their pools reconnect to it. Such a connection is healthy, but its writes fail
  * until it is recycled (https://github.com/elixir-ecto/db_connection/issues/99).
  */
-import { present } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import type { StartedPods } from "../discovery/discovery.js";
-import type { PodRecord } from "../store/records.js";
-import type { ServingPods } from "./endpoints.js";
-import { IN_CLUSTER } from "./in-cluster-clients.js";
-import type { RequestOutcomes } from "./request-outcomes.js";
-import { type Fate, isSilent } from "./request-path.js";
+import { present } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import type { StartedPods } from "../discovery/discovery.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ServingPods } from "./endpoints.ts";
+import { IN_CLUSTER } from "./in-cluster-clients.ts";
+import type { RequestOutcomes } from "./request-outcomes.ts";
+import { type Fate, isSilent } from "./request-path.ts";
 
 export interface HungConnection {
   readonly pod: PodRecord;

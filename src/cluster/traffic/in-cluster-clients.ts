@@ -3,8 +3,8 @@
  * centre or cluster is lost, its clients are gone and send nothing, so the remaining clients make up all requests.
  * If none is left, those of the clusters that had none take their place, as in a standby that has been scaled up.
  */
-import { clusterOfCentre, type Topology } from "../../topology/topology.js";
-import type { CentreFraction } from "../entry-points/entry-point.js";
+import { clusterOfCentre, type Topology } from "../../topology/topology.ts";
+import type { CentreFraction } from "../entry-points/entry-point.ts";
 
 /** The caller's name for such clients. No NetworkPolicy is evaluated for it. */
 export const IN_CLUSTER = "cluster";

@@ -5,21 +5,21 @@
  * change. At the end, it samples requests at instants that are spread like the successful requests of the run.
  */
 
-import { present } from "../../base/assert.js";
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import type { Slowness } from "../../base/metrics/state-facts.js";
-import { countBelow, sumOf } from "../../base/units/lists.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import type { CentreFraction } from "../entry-points/entry-point.js";
-import type { Hops } from "../network/hops.js";
-import { commitFacts } from "../requests/commit-facts.js";
-import { WatchedBound } from "../results/missed-bounds.js";
-import { PathTimes, RequestRandom } from "./path-times.js";
-import { entriesOf, type Legs, legsOf, type Sender } from "./request-legs.js";
-import { type Part, RequestTimes } from "./request-times.js";
-import type { Traffic } from "./traffic.js";
+import { present } from "../../base/assert.ts";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.ts";
+import type { Slowness } from "../../base/metrics/state-facts.ts";
+import { countBelow, sumOf } from "../../base/units/lists.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import type { CentreFraction } from "../entry-points/entry-point.ts";
+import type { Hops } from "../network/hops.ts";
+import { commitFacts } from "../requests/commit-facts.ts";
+import { WatchedBound } from "../results/missed-bounds.ts";
+import { PathTimes, RequestRandom } from "./path-times.ts";
+import { entriesOf, type Legs, legsOf, type Sender } from "./request-legs.ts";
+import { type Part, RequestTimes } from "./request-times.ts";
+import type { Traffic } from "./traffic.ts";
 
 /** The number of requests sampled for each Service and home centre. */
 const SAMPLES = 1000;

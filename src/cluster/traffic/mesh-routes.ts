@@ -2,16 +2,16 @@
  * The proxies of the clients that are in a service mesh. They take the place of kube-proxy: they split the requests among
  * subsets, connect to Ready pods themselves, retry and eject. They are assumed to learn of endpoints as fast as kube-proxy.
  */
-import { present } from "../../base/assert.js";
-import { compileMatchLabels } from "../../kube/api/selectors.js";
-import type { ClusterCore } from "../core.js";
-import { Ejections, type Tries } from "../entry-points/ejections.js";
-import type { RetryPolicy } from "../entry-points/entry-point.js";
-import type { MeshDestinationModel, MeshModel, MeshRouteModel } from "../model/mesh.js";
-import { DelayedViews } from "./delayed-views.js";
-import { IN_CLUSTER } from "./in-cluster-clients.js";
-import type { RequestOutcomes } from "./request-outcomes.js";
-import type { Client } from "./request-path.js";
+import { present } from "../../base/assert.ts";
+import { compileMatchLabels } from "../../kube/api/selectors.ts";
+import type { ClusterCore } from "../core.ts";
+import { Ejections, type Tries } from "../entry-points/ejections.ts";
+import type { RetryPolicy } from "../entry-points/entry-point.ts";
+import type { MeshDestinationModel, MeshModel, MeshRouteModel } from "../model/mesh.ts";
+import { DelayedViews } from "./delayed-views.ts";
+import { IN_CLUSTER } from "./in-cluster-clients.ts";
+import type { RequestOutcomes } from "./request-outcomes.ts";
+import type { Client } from "./request-path.ts";
 
 export interface MeshRoute {
   readonly model: MeshRouteModel;

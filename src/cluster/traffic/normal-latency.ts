@@ -1,11 +1,11 @@
 /** Calculates what the network and the commits add to a request in normal operation. It needs no samples and no history. */
-import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import { SECOND } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import { PathTimes } from "./path-times.js";
-import { entriesOf, type Legs, legsOf, type Sender } from "./request-legs.js";
-import { RequestTimes, weightedMean } from "./request-times.js";
-import type { Traffic } from "./traffic.js";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.ts";
+import { SECOND } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import { PathTimes } from "./path-times.ts";
+import { entriesOf, type Legs, legsOf, type Sender } from "./request-legs.ts";
+import { RequestTimes, weightedMean } from "./request-times.ts";
+import type { Traffic } from "./traffic.ts";
 
 export class NormalLatency {
   readonly #core: ClusterCore;

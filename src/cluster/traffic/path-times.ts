@@ -4,15 +4,15 @@
  * outcome does not tell times below 1 ms apart.
  */
 
-import { present } from "../../base/assert.js";
-import { sumOf } from "../../base/units/lists.js";
-import type { Micros } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
-import type { CounterBasedStream } from "../../engine/random.js";
-import { quantile } from "../../engine/variates.js";
-import type { ClusterCore } from "../core.js";
-import { type Durations, meanOfUs, quantileUs } from "../network/rules/durations.js";
-import { hopsUs, proxyUs } from "./rules/path-costs.js";
+import { present } from "../../base/assert.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { Variate } from "../../base/units/variate.ts";
+import type { CounterBasedStream } from "../../engine/random.ts";
+import { quantile } from "../../engine/variates.ts";
+import type { ClusterCore } from "../core.ts";
+import { type Durations, meanOfUs, quantileUs } from "../network/rules/durations.ts";
+import { hopsUs, proxyUs } from "./rules/path-costs.ts";
 
 /** The number of quantiles tabulated for each link's delay. */
 const STEPS = 1024;

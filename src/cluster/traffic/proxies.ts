@@ -7,9 +7,9 @@
  * is synced immediately. Changes within `minSyncPeriod` of the last sync's end wait for the rest of that
  * period and are synced together.
  */
-import type { Micros } from "../../base/units/time.js";
-import type { ClusterCore } from "../core.js";
-import type { EndpointDetails, ServiceEndpoints } from "./rules/endpoint-choice.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { ClusterCore } from "../core.ts";
+import type { EndpointDetails, ServiceEndpoints } from "./rules/endpoint-choice.ts";
 
 const NO_ENDPOINTS: ServiceEndpoints = { pods: [], details: undefined };
 

@@ -1,10 +1,10 @@
 /** Finds where successful requests go now, which is all that their time in the network depends on besides the links. */
-import type { Commit } from "../applications/commit.js";
-import type { ClusterCore } from "../core.js";
-import type { Call } from "../discovery/discovery.js";
-import type { CentreFraction } from "../entry-points/entry-point.js";
-import { fractionAt, internalClient, type KnownTargets, NO_RETRY } from "./request-path.js";
-import type { Traffic } from "./traffic.js";
+import type { Commit } from "../applications/commit.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Call } from "../discovery/discovery.ts";
+import type { CentreFraction } from "../entry-points/entry-point.ts";
+import { fractionAt, internalClient, type KnownTargets, NO_RETRY } from "./request-path.ts";
+import type { Traffic } from "./traffic.ts";
 
 /** A call, or the id of a Service for the requests of its users. */
 export type Sender = Call | number;

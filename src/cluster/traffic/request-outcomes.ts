@@ -4,20 +4,20 @@
  * other Services succeed.
  */
 
-import { assert } from "../../base/assert.js";
-import type { Commit } from "../applications/commit.js";
-import { PodRoutes } from "../container-network/pod-routes.js";
-import type { ClusterCore } from "../core.js";
-import { Discovery, type StartedPods } from "../discovery/discovery.js";
-import { HeadlessNames } from "../discovery/headless-names.js";
-import { allTriesFailFraction } from "../entry-points/rules/passive.js";
-import type { StandbyGap } from "../model/network.js";
-import type { PodRecord } from "../store/records.js";
-import { type EndpointGroup, EndpointSelection } from "./endpoint-selection.js";
-import type { ObservedEndpoints, ServingPods } from "./endpoints.js";
-import type { ExternalServices } from "./external-services.js";
-import { HungConnections } from "./hung-connections.js";
-import { type MeshRoute, MeshRoutes } from "./mesh-routes.js";
+import { assert } from "../../base/assert.ts";
+import type { Commit } from "../applications/commit.ts";
+import { PodRoutes } from "../container-network/pod-routes.ts";
+import type { ClusterCore } from "../core.ts";
+import { Discovery, type StartedPods } from "../discovery/discovery.ts";
+import { HeadlessNames } from "../discovery/headless-names.ts";
+import { allTriesFailFraction } from "../entry-points/rules/passive.ts";
+import type { StandbyGap } from "../model/network.ts";
+import type { PodRecord } from "../store/records.ts";
+import { type EndpointGroup, EndpointSelection } from "./endpoint-selection.ts";
+import type { ObservedEndpoints, ServingPods } from "./endpoints.ts";
+import type { ExternalServices } from "./external-services.ts";
+import { HungConnections } from "./hung-connections.ts";
+import { type MeshRoute, MeshRoutes } from "./mesh-routes.ts";
 import {
   type Branch,
   type Client,
@@ -31,8 +31,8 @@ import {
   NO_RETRY,
   type RequestPath,
   type Targets,
-} from "./request-path.js";
-import { ZoneShifts } from "./zone-shifts.js";
+} from "./request-path.ts";
+import { ZoneShifts } from "./zone-shifts.ts";
 
 export class RequestOutcomes {
   readonly #core: ClusterCore;

@@ -3,11 +3,11 @@
  * the causes of failed requests, latencies and the load on pods are all derived from this.
  */
 
-import type { Commit } from "../applications/commit.js";
-import type { RetryPolicy } from "../entry-points/entry-point.js";
-import type { PodRecord } from "../store/records.js";
-import type { EndpointGroup } from "./endpoint-selection.js";
-import type { MeshDestination, MeshRoute } from "./mesh-routes.js";
+import type { Commit } from "../applications/commit.ts";
+import type { RetryPolicy } from "../entry-points/entry-point.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { EndpointGroup } from "./endpoint-selection.ts";
+import type { MeshDestination, MeshRoute } from "./mesh-routes.ts";
 
 /** Each request goes to one pod and is not retried. */
 export const NO_RETRY: RetryPolicy = { onRefusal: false, onTimeout: false, tries: 1 };

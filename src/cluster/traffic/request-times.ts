@@ -1,14 +1,14 @@
 /** The time that a request spends in the network and in commits, at one instant of a run: as a sample, or as the mean. */
 
-import { sumOf } from "../../base/units/lists.js";
-import type { Micros } from "../../base/units/time.js";
-import type { Commit } from "../applications/commit.js";
-import type { Call } from "../discovery/discovery.js";
-import { kindsOf } from "../discovery/rules/call-mix.js";
-import { linksToEntry } from "../entry-points/entry-point.js";
-import { meanOfUs, quantileUs } from "../network/rules/durations.js";
-import type { PathTimes, RequestRandom } from "./path-times.js";
-import type { Destination, Legs, Sender } from "./request-legs.js";
+import { sumOf } from "../../base/units/lists.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { Commit } from "../applications/commit.ts";
+import type { Call } from "../discovery/discovery.ts";
+import { kindsOf } from "../discovery/rules/call-mix.ts";
+import { linksToEntry } from "../entry-points/entry-point.ts";
+import { meanOfUs, quantileUs } from "../network/rules/durations.ts";
+import type { PathTimes, RequestRandom } from "./path-times.ts";
+import type { Destination, Legs, Sender } from "./request-legs.ts";
 
 /** The repetitions that are sampled along one chain of calls. It is the largest `times` of a single call. */
 const REPETITIONS_MAX = 1000;

@@ -4,22 +4,22 @@
  * if its pod is really serving and reachable. The success rate is therefore constant between changes, so it
  * is recomputed only when an input changes, and is integrated over time exactly.
  */
-import { assert } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import type { PodRoutes } from "../container-network/pod-routes.js";
-import type { ClusterCore } from "../core.js";
-import type { Discovery, StartedPods } from "../discovery/discovery.js";
-import type { CentreFraction } from "../entry-points/entry-point.js";
-import { EntryPointChain } from "../entry-points/entry-point-chain.js";
-import { type Losses, PodLosses } from "../requests/pod-losses.js";
-import { Requests } from "../requests/requests.js";
-import type { PodRecord } from "../store/records.js";
-import { Clients } from "./clients.js";
-import type { ObservedEndpoints, ServingPods } from "./endpoints.js";
-import { FlowDiagnosis } from "./flow-diagnosis.js";
-import { type Flow, Flows } from "./flows.js";
-import { RequestOutcomes } from "./request-outcomes.js";
-import { UserEntries } from "./user-entry.js";
+import { assert } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { PodRoutes } from "../container-network/pod-routes.ts";
+import type { ClusterCore } from "../core.ts";
+import type { Discovery, StartedPods } from "../discovery/discovery.ts";
+import type { CentreFraction } from "../entry-points/entry-point.ts";
+import { EntryPointChain } from "../entry-points/entry-point-chain.ts";
+import { type Losses, PodLosses } from "../requests/pod-losses.ts";
+import { Requests } from "../requests/requests.ts";
+import type { PodRecord } from "../store/records.ts";
+import { Clients } from "./clients.ts";
+import type { ObservedEndpoints, ServingPods } from "./endpoints.ts";
+import { FlowDiagnosis } from "./flow-diagnosis.ts";
+import { type Flow, Flows } from "./flows.ts";
+import { RequestOutcomes } from "./request-outcomes.ts";
+import { UserEntries } from "./user-entry.ts";
 
 /**
  * Why a success rate changed:

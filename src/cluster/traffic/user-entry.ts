@@ -1,11 +1,11 @@
 /** Determines the centre at which users enter when a scenario defines no entry points. */
 
-import type { ClusterCore } from "../core.js";
-import { EntryFailover } from "../entry-points/entry-failover.js";
-import type { CentreFraction } from "../entry-points/entry-point.js";
-import type { EntryLoss } from "../entry-points/entry-point-chain.js";
-import { Machines } from "../entry-points/machines.js";
-import { DelayedViews } from "./delayed-views.js";
+import type { ClusterCore } from "../core.ts";
+import { EntryFailover } from "../entry-points/entry-failover.ts";
+import type { CentreFraction } from "../entry-points/entry-point.ts";
+import type { EntryLoss } from "../entry-points/entry-point-chain.ts";
+import { Machines } from "../entry-points/machines.ts";
+import { DelayedViews } from "./delayed-views.ts";
 
 export class UserEntries {
   readonly #failover: EntryFailover;

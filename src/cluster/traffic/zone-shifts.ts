@@ -3,9 +3,9 @@
  * users no longer enter there, and proxies no longer choose their pods. A Service whose pods are all in such
  * centres keeps them. Behind a DNS name, the users move only as their cached answers expire (dns-entry-point.ts).
  */
-import type { ClusterCore } from "../core.js";
-import type { CentreFraction } from "../entry-points/entry-point.js";
-import type { EndpointGroup } from "./endpoint-selection.js";
+import type { ClusterCore } from "../core.ts";
+import type { CentreFraction } from "../entry-points/entry-point.ts";
+import type { EndpointGroup } from "./endpoint-selection.ts";
 
 export class ZoneShifts {
   readonly #core: ClusterCore;

@@ -7,16 +7,16 @@
  * is gone. Neither helps a volume whose only replica is on that node.
  */
 
-import { IndexedMap } from "../../base/units/indexed-map.js";
-import type { Micros } from "../../base/units/time.js";
-import { isTerminal } from "../../kube/api/pods.js";
-import { TAINT_OUT_OF_SERVICE } from "../../kube/api/well-known.js";
-import { isTerminating } from "../controllers/pods.js";
-import type { ClusterCore, Controller } from "../core.js";
-import { MAX_WAIT_FOR_UNMOUNT_US } from "../model/fixed-timers.js";
-import type { PodRecord } from "../store/records.js";
-import type { ApiChange } from "../store/writes.js";
-import { AttachableVolumes } from "./attachable.js";
+import { IndexedMap } from "../../base/units/indexed-map.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { isTerminal } from "../../kube/api/pods.ts";
+import { TAINT_OUT_OF_SERVICE } from "../../kube/api/well-known.ts";
+import { isTerminating } from "../controllers/pods.ts";
+import type { ClusterCore, Controller } from "../core.ts";
+import { MAX_WAIT_FOR_UNMOUNT_US } from "../model/fixed-timers.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ApiChange } from "../store/writes.ts";
+import { AttachableVolumes } from "./attachable.ts";
 
 interface Attachment {
   readonly id: number;

@@ -3,17 +3,17 @@
  * before the pod can start elsewhere.
  */
 
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { isCloudDisk, isNetworkStorage, isNodeLocal } from "../../kube/api/provisioners.js";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { isCloudDisk, isNetworkStorage, isNodeLocal } from "../../kube/api/provisioners.ts";
 import {
   type AccessMode,
   type ClaimSpec,
   defaultClassOf,
   hasOneLonghornReplica,
   type StorageClass,
-} from "../../kube/api/storage.js";
-import { claimNameOf, podVolumesOf, VolumeTable } from "../../policies/framework/volumes.js";
-import type { PodRecord } from "../store/records.js";
+} from "../../kube/api/storage.ts";
+import { claimNameOf, podVolumesOf, VolumeTable } from "../../policies/framework/volumes.ts";
+import type { PodRecord } from "../store/records.ts";
 
 /**
  * Provisioners whose volumes are network file systems or local disks. According to each project's own

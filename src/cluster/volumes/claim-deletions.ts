@@ -3,10 +3,10 @@
  * `kubernetes.io/pvc-protection` keeps a claim until its pod is gone. The pod's replacement then gets a new claim, whose
  * volume is empty and can be in any zone. For a Deployment, the operator applies the claim's manifest again.
  */
-import { claimNameOf, podVolumesOf, type VolumeTable } from "../../policies/framework/volumes.js";
-import type { ClusterCore } from "../core.js";
-import type { PodRecord } from "../store/records.js";
-import type { AttachDetachController } from "./attach-detach.js";
+import { claimNameOf, podVolumesOf, type VolumeTable } from "../../policies/framework/volumes.ts";
+import type { ClusterCore } from "../core.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { AttachDetachController } from "./attach-detach.ts";
 
 export interface ClaimUsers {
   readonly table: VolumeTable;

@@ -3,14 +3,14 @@
  * terminating pod on a node that is not Ready has passed, Longhorn deletes the pod by force. It also deletes its
  * VolumeAttachments, so the replacement does not wait for the force detach.
  */
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { longhornDeletes } from "../../kube/api/storage.js";
-import { classedClaimsOf } from "../../policies/framework/claim-classes.js";
-import type { VolumeTable } from "../../policies/framework/volumes.js";
-import { centreWithApi } from "../api-servers/api-access.js";
-import type { ApiClient, ClusterCore } from "../core.js";
-import type { PodRecord } from "../store/records.js";
-import type { AttachDetachController } from "./attach-detach.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { longhornDeletes } from "../../kube/api/storage.ts";
+import { classedClaimsOf } from "../../policies/framework/claim-classes.ts";
+import type { VolumeTable } from "../../policies/framework/volumes.ts";
+import { centreWithApi } from "../api-servers/api-access.ts";
+import type { ApiClient, ClusterCore } from "../core.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { AttachDetachController } from "./attach-detach.ts";
 
 /** No event marks the end of a grace period, so the controller notices it at the next resync of its informer. */
 const RESYNC_US = 30 * SECOND;

@@ -6,19 +6,19 @@
  * volume depends on the store of every possible set, so that no result rests on a lucky one.
  */
 
-import { type StorageFault, storageFaultText } from "../../base/metrics/storage-faults.js";
-import { MILLISECOND, type Micros } from "../../base/units/time.js";
-import { classedClaimsOf } from "../../policies/framework/claim-classes.js";
-import type { VolumeTable } from "../../policies/framework/volumes.js";
-import { clusterOfCentre } from "../../topology/topology.js";
-import type { PlacedStores } from "../applications/placed-stores.js";
-import { alongside, type WritePlan } from "../applications/rules/write-plan.js";
-import type { ClusterCore } from "../core.js";
-import { MOUNT_RETRY_MAX_US } from "../model/fixed-timers.js";
-import type { PodRecord } from "../store/records.js";
-import type { ApiChange } from "../store/writes.js";
-import { ShareManager } from "./share-manager.js";
-import { isUsableIn, outageOf, replicaApart, type Volume, writePlanIn } from "./volume-access.js";
+import { type StorageFault, storageFaultText } from "../../base/metrics/storage-faults.ts";
+import { MILLISECOND, type Micros } from "../../base/units/time.ts";
+import { classedClaimsOf } from "../../policies/framework/claim-classes.ts";
+import type { VolumeTable } from "../../policies/framework/volumes.ts";
+import { clusterOfCentre } from "../../topology/topology.ts";
+import type { PlacedStores } from "../applications/placed-stores.ts";
+import { alongside, type WritePlan } from "../applications/rules/write-plan.ts";
+import type { ClusterCore } from "../core.ts";
+import { MOUNT_RETRY_MAX_US } from "../model/fixed-timers.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ApiChange } from "../store/writes.ts";
+import { ShareManager } from "./share-manager.ts";
+import { isUsableIn, outageOf, replicaApart, type Volume, writePlanIn } from "./volume-access.ts";
 
 /** The kubelet doubles this after each failed mount (pkg/util/goroutinemap/exponentialbackoff). */
 const MOUNT_RETRY_MIN_US = 500 * MILLISECOND;

@@ -6,14 +6,14 @@
  * Nothing says on which node the pod runs. So that no result rests on a lucky one, the volume needs every node on which
  * it could be.
  */
-import { present } from "../../base/assert.js";
-import type { StorageFault } from "../../base/metrics/storage-faults.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { TAINT_KEY_DISRUPTED, TAINT_KEY_TO_BE_DELETED } from "../../kube/api/well-known.js";
-import { isDrained } from "../controllers/pod-disruption-budget.js";
-import type { ClusterCore } from "../core.js";
-import type { ShareManagerModel } from "../model/storage.js";
-import type { NodeRecord } from "../store/records.js";
+import { present } from "../../base/assert.ts";
+import type { StorageFault } from "../../base/metrics/storage-faults.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { TAINT_KEY_DISRUPTED, TAINT_KEY_TO_BE_DELETED } from "../../kube/api/well-known.ts";
+import { isDrained } from "../controllers/pod-disruption-budget.ts";
+import type { ClusterCore } from "../core.ts";
+import type { ShareManagerModel } from "../model/storage.ts";
+import type { NodeRecord } from "../store/records.ts";
 
 const LEASE_US = 7 * SECOND;
 /** The assumed time to start the pod and attach its volume. */

@@ -1,20 +1,20 @@
 /** Decides whether the data of a store outlives its pod, and measures the loss of the databases that have only one. */
 
-import { present } from "../../base/assert.js";
-import type { Measurement } from "../../base/metrics/metric-table.js";
-import { isNodeLocal } from "../../kube/api/provisioners.js";
-import { hasOneLonghornReplica } from "../../kube/api/storage.js";
-import { LABEL_HOSTNAME } from "../../kube/api/well-known.js";
-import { claimNameOf, podVolumesOf, type VolumeTable } from "../../policies/framework/volumes.js";
-import { clusterOfCentre } from "../../topology/topology.js";
-import type { DataStorage } from "../applications/rules/model.js";
-import type { Cluster } from "../cluster.js";
-import type { ClusterCore } from "../core.js";
-import type { PoweredPlace } from "../failures/failures.js";
-import { lacksCopy } from "../model/data.js";
-import type { Model } from "../model/model.js";
-import { dataLossMetrics, withoutWrites } from "../results/data-loss.js";
-import type { PodRecord } from "../store/records.js";
+import { present } from "../../base/assert.ts";
+import type { Measurement } from "../../base/metrics/metric-table.ts";
+import { isNodeLocal } from "../../kube/api/provisioners.ts";
+import { hasOneLonghornReplica } from "../../kube/api/storage.ts";
+import { LABEL_HOSTNAME } from "../../kube/api/well-known.ts";
+import { claimNameOf, podVolumesOf, type VolumeTable } from "../../policies/framework/volumes.ts";
+import { clusterOfCentre } from "../../topology/topology.ts";
+import type { DataStorage } from "../applications/rules/model.ts";
+import type { Cluster } from "../cluster.ts";
+import type { ClusterCore } from "../core.ts";
+import type { PoweredPlace } from "../failures/failures.ts";
+import { lacksCopy } from "../model/data.ts";
+import type { Model } from "../model/model.ts";
+import { dataLossMetrics, withoutWrites } from "../results/data-loss.ts";
+import type { PodRecord } from "../store/records.ts";
 
 /** Whether a pod starts without the data of the one that it replaces. */
 export function startsEmpty(storage: DataStorage | undefined, former: PodRecord, pod: PodRecord): boolean {

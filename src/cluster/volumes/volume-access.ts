@@ -1,9 +1,9 @@
 /** Decides whether the nodes of a centre can use a replicated volume, and what their writes wait for. */
-import type { StorageFault } from "../../base/metrics/storage-faults.js";
-import type { Centre } from "../../topology/topology.js";
-import type { PlacedStore } from "../applications/placed-store.js";
-import { allOf, confirmedAfter, inSequence, type WritePlan } from "../applications/rules/write-plan.js";
-import type { StorageModel } from "../model/storage.js";
+import type { StorageFault } from "../../base/metrics/storage-faults.ts";
+import type { Centre } from "../../topology/topology.ts";
+import type { PlacedStore } from "../applications/placed-store.ts";
+import { allOf, confirmedAfter, inSequence, type WritePlan } from "../applications/rules/write-plan.ts";
+import type { StorageModel } from "../model/storage.ts";
 
 export interface Volume {
   readonly store: PlacedStore;

@@ -1,13 +1,13 @@
 /** Counts the writes that replicated storage has lost or stopped in the results of the workloads on it. */
 
-import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import type { MetricValue } from "../../base/metrics/replication.js";
-import { SECOND } from "../../base/units/time.js";
-import type { Application } from "../applications/application.js";
-import { combinedMetrics } from "../applications/instances.js";
-import type { ClusterCore } from "../core.js";
-import type { PodRecord } from "../store/records.js";
-import type { ReplicatedVolumes } from "./replicated-volumes.js";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.ts";
+import type { MetricValue } from "../../base/metrics/replication.ts";
+import { SECOND } from "../../base/units/time.ts";
+import type { Application } from "../applications/application.ts";
+import { combinedMetrics } from "../applications/instances.ts";
+import type { ClusterCore } from "../core.ts";
+import type { PodRecord } from "../store/records.ts";
+import type { ReplicatedVolumes } from "./replicated-volumes.ts";
 
 /** Returns the measurements of each owner of data, as far as its volumes decide them. */
 export function volumeLosses(

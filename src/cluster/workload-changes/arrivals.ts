@@ -1,15 +1,15 @@
 /** Creates the Jobs and the bare pods of the scenario's arrival streams during the run. */
-import { assert } from "../../base/assert.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { PodTemplate } from "../../kube/api/pods.js";
-import type { Job } from "../../kube/api/workloads.js";
-import { jobPodTemplate } from "../../kube/rules/desired-pods.js";
-import { type Arrival, generateArrivals } from "../../kube/traces/generators.js";
-import { KueueJobs } from "../../policies/kueue/jobs.js";
-import { centreWithApi } from "../api-servers/api-access.js";
-import type { ApiClient, ClusterCore } from "../core.js";
-import type { ArrivalClass, ArrivalModel } from "../model/workload.js";
-import type { ApiWrite, NewPod } from "../store/writes.js";
+import { assert } from "../../base/assert.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { PodTemplate } from "../../kube/api/pods.ts";
+import type { Job } from "../../kube/api/workloads.ts";
+import { jobPodTemplate } from "../../kube/rules/desired-pods.ts";
+import { type Arrival, generateArrivals } from "../../kube/traces/generators.ts";
+import { KueueJobs } from "../../policies/kueue/jobs.ts";
+import { centreWithApi } from "../api-servers/api-access.ts";
+import type { ApiClient, ClusterCore } from "../core.ts";
+import type { ArrivalClass, ArrivalModel } from "../model/workload.ts";
+import type { ApiWrite, NewPod } from "../store/writes.ts";
 
 /**
  * The delay before a failed or timed-out creation is retried. A conflict on the retry means that the first

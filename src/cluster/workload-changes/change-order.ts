@@ -5,8 +5,8 @@
  * therefore waits until the API has answered the previous change to the same object. For example, after "scale to 30" and
  * "scale to 10" at 200 s, the second request leaves a few milliseconds later, and 10 replicas remain.
  */
-import { present } from "../../base/assert.js";
-import type { ApiWrite } from "../store/writes.js";
+import { present } from "../../base/assert.ts";
+import type { ApiWrite } from "../store/writes.ts";
 
 /** Sends a write, and calls `release` once it needs no further attempt. */
 type Send = (release: () => void) => void;

@@ -1,13 +1,13 @@
 /** Applies the scenario's changes to workloads during the run: scaling and new template revisions. */
-import { assert, present } from "../../base/assert.js";
-import { SECOND } from "../../base/units/time.js";
-import { centreWithApi } from "../api-servers/api-access.js";
-import type { ApiClient, ClusterCore } from "../core.js";
-import type { RolloutModel } from "../model/workload.js";
-import { findRecord, workloadRecords } from "../store/scale-targets.js";
-import type { ClusterStore } from "../store/store.js";
-import type { ApiWrite } from "../store/writes.js";
-import type { ChangeOrder } from "./change-order.js";
+import { assert, present } from "../../base/assert.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { centreWithApi } from "../api-servers/api-access.ts";
+import type { ApiClient, ClusterCore } from "../core.ts";
+import type { RolloutModel } from "../model/workload.ts";
+import { findRecord, workloadRecords } from "../store/scale-targets.ts";
+import type { ClusterStore } from "../store/store.ts";
+import type { ApiWrite } from "../store/writes.ts";
+import type { ChangeOrder } from "./change-order.ts";
 
 /** The delay before a change is sent again after a timeout or an unavailable API. */
 const RETRY_US = SECOND;

@@ -1,7 +1,7 @@
 /** Finds one incident in a cluster's events, which also hold whatever happened before it, beside it and after it. */
-import type { Micros } from "../../base/units/time.js";
-import { listText } from "../../base/words.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
+import type { Micros } from "../../base/units/time.ts";
+import { listText } from "../../base/words.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
 import {
   type AffectedNode,
   clusterStages,
@@ -12,10 +12,10 @@ import {
   podHistories,
   podLosses,
   TIMESTAMP_US,
-} from "../pod-histories.js";
-import type { Observation } from "../stages.js";
-import type { KnownCluster, ReportingGaps } from "./known-cluster.js";
-import { AT_SNAPSHOT, type Evidence, instantText, type NodeTransition } from "./read.js";
+} from "../pod-histories.ts";
+import type { Observation } from "../stages.ts";
+import type { KnownCluster, ReportingGaps } from "./known-cluster.ts";
+import { AT_SNAPSHOT, type Evidence, instantText, type NodeTransition } from "./read.ts";
 
 /** Its times count from `beganUs`. */
 export interface Incident {

@@ -1,14 +1,14 @@
 /** Relates the names in a cluster's events to the objects of a scenario. */
-import { qualifiedName } from "../../base/metrics/subject.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { listText } from "../../base/words.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { topControllers, topLevelObjects } from "../../kube/rules/snapshot/workloads.js";
-import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { type PodHistory, type PodTransition, TIMESTAMP_US } from "../pod-histories.js";
-import type { Evidence } from "./read.js";
+import { qualifiedName } from "../../base/metrics/subject.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { listText } from "../../base/words.ts";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { topControllers, topLevelObjects } from "../../kube/rules/snapshot/workloads.ts";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { type PodHistory, type PodTransition, TIMESTAMP_US } from "../pod-histories.ts";
+import type { Evidence } from "./read.ts";
 
 /** How far apart the cluster's timers can report changes that happened at the same instant. */
 export interface ReportingGaps {

@@ -2,15 +2,15 @@
  * Reads a cluster's events and a later snapshot as changes of nodes and pods. Only names, UIDs and times are kept,
  * because a message or a pod's specification can hold a credential.
  */
-import { listAt, valueAt } from "../../base/units/plain-data.js";
-import { MILLISECOND, type Micros, parseCompactDuration, SECOND } from "../../base/units/time.js";
-import { flagValue } from "../../kube/read/command-flags.js";
-import { Field } from "../../kube/read/field.js";
-import type { FileSource } from "../../kube/read/files.js";
-import { readDocuments } from "../../kube/read/json-documents.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { readSnapshotFiles } from "../../kube/read/snapshot.js";
-import type { Moment, PodChange, PodTransition } from "../pod-histories.js";
+import { listAt, valueAt } from "../../base/units/plain-data.ts";
+import { MILLISECOND, type Micros, parseCompactDuration, SECOND } from "../../base/units/time.ts";
+import { flagValue } from "../../kube/read/command-flags.ts";
+import { Field } from "../../kube/read/field.ts";
+import type { FileSource } from "../../kube/read/files.ts";
+import { readDocuments } from "../../kube/read/json-documents.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { readSnapshotFiles } from "../../kube/read/snapshot.ts";
+import type { Moment, PodChange, PodTransition } from "../pod-histories.ts";
 
 export interface NodeTransition extends Moment {
   readonly node: string;

@@ -1,10 +1,10 @@
 /** Chooses what to simulate for an incident that a cluster's events show. */
-import type { FailureTarget } from "../../base/failures/targets.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { countText } from "../../base/words.js";
-import type { ActorModel, ActorStep } from "../../cluster/model/manual-actions.js";
-import type { Model } from "../../cluster/model/model.js";
-import { mean } from "../../engine/variates.js";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { countText } from "../../base/words.ts";
+import type { ActorModel, ActorStep } from "../../cluster/model/manual-actions.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { mean } from "../../engine/variates.ts";
 import {
   chooseExercise,
   constant,
@@ -13,10 +13,10 @@ import {
   ownExercises,
   placeExercises,
   repairedAfter,
-} from "../../outages/exercises.js";
-import { type AffectedNode, exactUs } from "../pod-histories.js";
-import type { Incident } from "./incident.js";
-import { reportingGaps } from "./known-cluster.js";
+} from "../../outages/exercises.ts";
+import { type AffectedNode, exactUs } from "../pod-histories.ts";
+import type { Incident } from "./incident.ts";
+import { reportingGaps } from "./known-cluster.ts";
 
 export const NO_NODE_NOTE =
   "The files show no lost or drained node. Events expire after one hour by default.";

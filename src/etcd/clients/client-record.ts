@@ -2,10 +2,10 @@
  * The history of client operations and their outcomes, on which all consistency checks and client metrics are
  * based.
  */
-import type { Micros } from "../../base/units/time.js";
-import type { EtcdModel, HostId, MemberNumber } from "../model.js";
-import type { Request, Response } from "../requests.js";
-import type { CallResult } from "./client.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { EtcdModel, HostId, MemberNumber } from "../model.ts";
+import type { Request, Response } from "../requests.ts";
+import type { CallResult } from "./client.ts";
 
 /** A member and the host at which clients reach it. */
 export interface Target {

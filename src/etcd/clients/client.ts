@@ -4,11 +4,11 @@
  * one and sends the request when the handshake completes. A timeout closes the call's connection, so a late
  * response is never seen.
  */
-import { assert } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import { SlotTable } from "../../engine/slots.js";
-import type { EtcdClock } from "../events.js";
-import type { HostId } from "../model.js";
+import { assert } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { SlotTable } from "../../engine/slots.ts";
+import type { EtcdClock } from "../events.ts";
+import type { HostId } from "../model.ts";
 import type {
   ClientMessage,
   ErrorCode,
@@ -16,8 +16,8 @@ import type {
   Response,
   WatchRequest,
   WatchResponse,
-} from "../requests.js";
-import type { CloseReason, Network, Socket, SocketOwner } from "../tcp/types.js";
+} from "../requests.ts";
+import type { CloseReason, Network, Socket, SocketOwner } from "../tcp/types.ts";
 
 /**
  * The tag that a client passes when it dials a member. The member uses it to tell client connections from

@@ -4,17 +4,17 @@
  * is created, or at `startUs`, and runs until `stop()`. Operations in flight at that point still finish and
  * are recorded.
  */
-import { assert } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import type { Request } from "../requests.js";
-import type { CallResult, ClientHost, Sleeper } from "./client.js";
+import { assert } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { Request } from "../requests.ts";
+import type { CallResult, ClientHost, Sleeper } from "./client.ts";
 import {
   type ClientOperation,
   type ClientRecord,
   OperationRecord,
   type RecordSink,
   type Target,
-} from "./client-record.js";
+} from "./client-record.ts";
 
 /** An operation that a client is about to start. */
 export interface PlannedOperation {

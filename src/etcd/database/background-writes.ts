@@ -5,10 +5,10 @@
  * get shorter as the database approaches its quota, so that the alarm is raised on time. What falls due while etcd
  * accepts no writes is never written.
  */
-import { HOUR, MINUTE, type Micros, SECOND } from "../../base/units/time.js";
-import type { EtcdGroup } from "../group.js";
-import type { DatabaseModel } from "../model.js";
-import { type DatabaseHost, writableServer } from "./host.js";
+import { HOUR, MINUTE, type Micros, SECOND } from "../../base/units/time.ts";
+import type { EtcdGroup } from "../group.ts";
+import type { DatabaseModel } from "../model.ts";
+import { type DatabaseHost, writableServer } from "./host.ts";
 
 const PERIOD_MIN_US = SECOND;
 const PERIOD_MAX_US = MINUTE;

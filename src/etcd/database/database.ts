@@ -1,11 +1,11 @@
 /** The size of a group's database over time. An EtcdStudy and a Scenario both use it. */
-import type { Micros } from "../../base/units/time.js";
-import type { EtcdGroup } from "../group.js";
-import type { MaintenanceCommand, MemberNumber } from "../model.js";
-import { BackgroundWrites, compactionPeriodUs } from "./background-writes.js";
-import type { DatabaseHost } from "./host.js";
-import { type CommandListener, Maintenance } from "./maintenance.js";
-import { SpaceAlarm } from "./space-alarm.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { EtcdGroup } from "../group.ts";
+import type { MaintenanceCommand, MemberNumber } from "../model.ts";
+import { BackgroundWrites, compactionPeriodUs } from "./background-writes.ts";
+import type { DatabaseHost } from "./host.ts";
+import { type CommandListener, Maintenance } from "./maintenance.ts";
+import { SpaceAlarm } from "./space-alarm.ts";
 
 export class Database {
   readonly #group: EtcdGroup;

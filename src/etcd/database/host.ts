@@ -1,9 +1,9 @@
 /** What the parts of `Database` need from the simulation that contains the group, and how they reach the members. */
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import type { Micros } from "../../base/units/time.js";
-import { NONE } from "../../raft/state.js";
-import type { EtcdGroup } from "../group.js";
-import type { Server } from "../member/server.js";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { NONE } from "../../raft/state.ts";
+import type { EtcdGroup } from "../group.ts";
+import type { Server } from "../member/server.ts";
 
 export type EtcdCondition = Omit<ConditionRow, "fromUs" | "untilUs">;
 

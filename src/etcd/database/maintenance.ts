@@ -1,11 +1,11 @@
 /** The commands with which an operator makes space in the database. Each is retried until it succeeds. */
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { EtcdGroup } from "../group.js";
-import { type MaintenanceCommand, type MemberNumber, requestTimeoutUs } from "../model.js";
-import type { LoggedRequest } from "../requests.js";
-import type { Store } from "../store/store.js";
-import { COMPACTED } from "../store/store-errors.js";
-import { type DatabaseHost, writableServer } from "./host.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { EtcdGroup } from "../group.ts";
+import { type MaintenanceCommand, type MemberNumber, requestTimeoutUs } from "../model.ts";
+import type { LoggedRequest } from "../requests.ts";
+import type { Store } from "../store/store.ts";
+import { COMPACTED } from "../store/store-errors.ts";
+import { type DatabaseHost, writableServer } from "./host.ts";
 
 /** The assumed time after which an operator runs the next command, or repeats one that failed. */
 const PAUSE_US = SECOND;

@@ -1,11 +1,11 @@
 /** Tracks the NOSPACE alarm of a group, and finds what has filled the database and what would end the alarm. */
-import type { CauseName, DatabaseFacts } from "../../base/metrics/conditions.js";
-import { valueText } from "../../base/metrics/metric-text.js";
-import type { Micros } from "../../base/units/time.js";
-import type { EtcdGroup } from "../group.js";
-import type { MemberNumber } from "../model.js";
-import type { Store } from "../store/store.js";
-import { type DatabaseHost, serversByProgress } from "./host.js";
+import type { CauseName, DatabaseFacts } from "../../base/metrics/conditions.ts";
+import { valueText } from "../../base/metrics/metric-text.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { EtcdGroup } from "../group.ts";
+import type { MemberNumber } from "../model.ts";
+import type { Store } from "../store/store.ts";
+import { type DatabaseHost, serversByProgress } from "./host.ts";
 
 /** A size above this fraction of the quota counts as filling it, because the rest would not last. */
 const FULL_FRACTION = 0.9;

@@ -2,7 +2,7 @@
  * The errors that a member's server returns to clients, with the codes and messages of etcd 3.5
  * (api/v3rpc/rpctypes).
  */
-import type { ErrorCode, ResponseBody } from "../requests.js";
+import type { ErrorCode, ResponseBody } from "../requests.ts";
 
 function error(code: ErrorCode, message: string): ResponseBody {
   return Object.freeze({ type: "error", code, message });

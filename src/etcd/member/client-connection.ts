@@ -1,14 +1,14 @@
 /** The server side of one client connection, with its pending requests and its watches. */
-import { assert } from "../../base/assert.js";
+import { assert } from "../../base/assert.ts";
 import {
   type ClientMessage,
   RESPONSE_BYTES,
   type Request,
   type ResponseBody,
   type WatchRequest,
-} from "../requests.js";
-import type { Socket, SocketOwner } from "../tcp/types.js";
-import type { RequestHandler } from "./request-handler.js";
+} from "../requests.ts";
+import type { Socket, SocketOwner } from "../tcp/types.ts";
+import type { RequestHandler } from "./request-handler.ts";
 
 export class ClientConnection implements SocketOwner {
   readonly #api: RequestHandler;

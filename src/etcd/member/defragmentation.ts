@@ -3,10 +3,10 @@
  * server/mvcc/backend/backend.go). Meanwhile the member applies no entry and serves no read. Raft does not use the
  * backend, so the member still sends heartbeats, votes and appends entries to its log.
  */
-import type { Micros } from "../../base/units/time.js";
-import { DEFRAGMENTATION_US_PER_GB } from "../model.js";
-import type { GroupContext } from "./process-types.js";
-import type { Server } from "./server.js";
+import type { Micros } from "../../base/units/time.ts";
+import { DEFRAGMENTATION_US_PER_GB } from "../model.ts";
+import type { GroupContext } from "./process-types.ts";
+import type { Server } from "./server.ts";
 
 interface Request {
   readonly durationUs: Micros | undefined;

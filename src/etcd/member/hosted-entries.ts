@@ -5,11 +5,11 @@
  * timeouts, so this file tracks only the entries that wait for a leader.
  */
 
-import type { Micros } from "../../base/units/time.js";
-import { NONE } from "../../raft/state.js";
-import { requestTimeoutUs } from "../model.js";
-import type { GroupContext } from "./process-types.js";
-import type { Server } from "./server.js";
+import type { Micros } from "../../base/units/time.ts";
+import { NONE } from "../../raft/state.ts";
+import { requestTimeoutUs } from "../model.ts";
+import type { GroupContext } from "./process-types.ts";
+import type { Server } from "./server.ts";
 
 interface HeldEntry {
   readonly entry: number;

@@ -3,10 +3,10 @@
  * promotion. This file also has the leader's check for expired leases.
  */
 
-import type { Micros } from "../../base/units/time.js";
-import { NONE } from "../../raft/state.js";
-import { CLIENT_PURPOSE } from "../clients/client.js";
-import { ETCD_LIMITS, raftId, requestTimeoutUs } from "../model.js";
+import type { Micros } from "../../base/units/time.ts";
+import { NONE } from "../../raft/state.ts";
+import { CLIENT_PURPOSE } from "../clients/client.ts";
+import { ETCD_LIMITS, raftId, requestTimeoutUs } from "../model.ts";
 import {
   type ClientMessage,
   type LeaseKeepAliveRequest,
@@ -14,11 +14,11 @@ import {
   RESPONSE_BYTES,
   type Request,
   type ResponseBody,
-} from "../requests.js";
-import * as errors from "./api-errors.js";
-import type { GroupContext } from "./process-types.js";
-import type { Respond } from "./proposals.js";
-import type { Server } from "./server.js";
+} from "../requests.ts";
+import * as errors from "./api-errors.ts";
+import type { GroupContext } from "./process-types.ts";
+import type { Respond } from "./proposals.ts";
+import type { Server } from "./server.ts";
 
 /** The delay before a follower retries a request that it could not forward to the leader. */
 const FORWARD_RETRY_US = 50_000;

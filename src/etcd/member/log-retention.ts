@@ -5,7 +5,7 @@
  * A bulk write is one entry here, but many in a real log. The omitted ones count as if they had come at the beginning of
  * its period, so that a follower is never taken to lack those that were written while it was still up.
  */
-import type { EtcdModel } from "../model.js";
+import type { EtcdModel } from "../model.ts";
 
 interface OmittedEntries {
   readonly afterIndex: number;

@@ -1,18 +1,18 @@
 /** Handles requests to list or change the membership and to move the leadership. */
-import { membersOf } from "../../raft/configuration.js";
-import { NONE } from "../../raft/state.js";
-import { ETCD_LIMITS, type MemberNumber, raftId, requestTimeoutUs } from "../model.js";
+import { membersOf } from "../../raft/configuration.ts";
+import { NONE } from "../../raft/state.ts";
+import { ETCD_LIMITS, type MemberNumber, raftId, requestTimeoutUs } from "../model.ts";
 import type {
   MemberAddRequest,
   MemberPromoteRequest,
   MemberRemoveRequest,
   MemberView,
   ResponseBody,
-} from "../requests.js";
-import * as errors from "./api-errors.js";
-import type { LeaderRequests } from "./leader-requests.js";
-import type { GroupContext } from "./process-types.js";
-import type { Cancel, Respond } from "./proposals.js";
+} from "../requests.ts";
+import * as errors from "./api-errors.ts";
+import type { LeaderRequests } from "./leader-requests.ts";
+import type { GroupContext } from "./process-types.ts";
+import type { Cancel, Respond } from "./proposals.ts";
 import {
   isConnectedAfterAdding,
   isConnectedAfterRemoving,
@@ -21,8 +21,8 @@ import {
   isReadyToPromote,
   isReadyToRemoveVoter,
   type VoterCounts,
-} from "./reconfiguration.js";
-import type { Server } from "./server.js";
+} from "./reconfiguration.ts";
+import type { Server } from "./server.ts";
 
 export class MemberRequests {
   readonly #group: GroupContext;

@@ -1,9 +1,9 @@
 /** An etcd member: its disk, which survives restarts, and its current process, if one is running. */
-import { assert, present } from "../../base/assert.js";
-import { Inbox } from "../../engine/paused-process.js";
-import { quantile } from "../../engine/variates.js";
-import { changeConfiguration, membersOf, simpleConfiguration } from "../../raft/configuration.js";
-import { ETCD_RAFT_DEFAULTS, type RaftConfig } from "../../raft/host.js";
+import { assert, present } from "../../base/assert.ts";
+import { Inbox } from "../../engine/paused-process.ts";
+import { quantile } from "../../engine/variates.ts";
+import { changeConfiguration, membersOf, simpleConfiguration } from "../../raft/configuration.ts";
+import { ETCD_RAFT_DEFAULTS, type RaftConfig } from "../../raft/host.ts";
 import {
   type Configuration,
   type DurableImage,
@@ -11,14 +11,14 @@ import {
   type MemberId,
   NONE,
   type Role,
-} from "../../raft/state.js";
-import type { Backup, MemberState, StartOptions } from "../group-types.js";
-import { ETCD_LIMITS, type MemberModel, type MemberNumber, raftId } from "../model.js";
-import type { PeerTransport, PeerUpcalls } from "../peers/types.js";
-import { Store, type StoreSnapshot } from "../store/store.js";
-import type { GroupContext } from "./process-types.js";
-import type { TornWrite } from "./raft-loop.js";
-import { Server, type StoreCheckpoint } from "./server.js";
+} from "../../raft/state.ts";
+import type { Backup, MemberState, StartOptions } from "../group-types.ts";
+import { ETCD_LIMITS, type MemberModel, type MemberNumber, raftId } from "../model.ts";
+import type { PeerTransport, PeerUpcalls } from "../peers/types.ts";
+import { Store, type StoreSnapshot } from "../store/store.ts";
+import type { GroupContext } from "./process-types.ts";
+import type { TornWrite } from "./raft-loop.ts";
+import { Server, type StoreCheckpoint } from "./server.ts";
 
 /**
  * The assumed size of a log entry. etcd limits an append message in bytes, but this Raft implementation

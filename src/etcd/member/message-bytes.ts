@@ -1,6 +1,6 @@
 /** The sizes of Raft messages on the wire. */
-import type { Message } from "../../raft/messages.js";
-import type { GroupContext } from "./process-types.js";
+import type { Message } from "../../raft/messages.ts";
+import type { GroupContext } from "./process-types.ts";
 
 /** Approximate size of a Raft message without entries, including protobuf encoding and framing. */
 export const MESSAGE_BYTES = 60;

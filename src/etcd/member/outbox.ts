@@ -2,8 +2,8 @@
  * The outgoing Raft messages of one batch (etcd's `Ready`), in order. The objects that hold them are reused
  * to avoid allocations, because each client write causes more than a dozen messages.
  */
-import type { Message } from "../../raft/messages.js";
-import type { HeartbeatId } from "../tcp/types.js";
+import type { Message } from "../../raft/messages.ts";
+import type { HeartbeatId } from "../tcp/types.ts";
 
 export interface QueuedMessage {
   message: Message;

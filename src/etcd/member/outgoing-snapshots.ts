@@ -2,11 +2,11 @@
  * Sends database snapshots to peers that are far behind, and delays log compaction meanwhile (sendMergedSnap
  * in etcd 3.5).
  */
-import { membersOf } from "../../raft/configuration.js";
-import type { InstallSnapshot } from "../../raft/messages.js";
-import { ETCD_LIMITS, type MemberNumber } from "../model.js";
-import type { GroupContext } from "./process-types.js";
-import type { Server } from "./server.js";
+import { membersOf } from "../../raft/configuration.ts";
+import type { InstallSnapshot } from "../../raft/messages.ts";
+import { ETCD_LIMITS, type MemberNumber } from "../model.ts";
+import type { GroupContext } from "./process-types.ts";
+import type { Server } from "./server.ts";
 
 /**
  * The maximum number of outgoing snapshots that can wait for the state machine to reach their index

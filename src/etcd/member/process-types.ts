@@ -1,15 +1,15 @@
 /** The interface between a member's process and its group. */
 
-import type { Micros } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
-import type { RandomStreams } from "../../engine/random.js";
-import type { ConfigurationChange, Snapshot } from "../../raft/state.js";
-import type { EtcdClock } from "../events.js";
-import type { EtcdObserver } from "../group-types.js";
-import type { EtcdModel, HostId, MemberNumber } from "../model.js";
-import type { LoggedRequest } from "../requests.js";
-import type { StoreSnapshot } from "../store/store.js";
-import type { Network } from "../tcp/types.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { Variate } from "../../base/units/variate.ts";
+import type { RandomStreams } from "../../engine/random.ts";
+import type { ConfigurationChange, Snapshot } from "../../raft/state.ts";
+import type { EtcdClock } from "../events.ts";
+import type { EtcdObserver } from "../group-types.ts";
+import type { EtcdModel, HostId, MemberNumber } from "../model.ts";
+import type { LoggedRequest } from "../requests.ts";
+import type { StoreSnapshot } from "../store/store.ts";
+import type { Network } from "../tcp/types.ts";
 
 /** The content of a log entry and the process that proposed it. */
 export interface Proposal {

@@ -4,14 +4,14 @@
  * lost and times out.
  */
 
-import type { Micros } from "../../base/units/time.js";
-import { type ConfigurationChange, NONE } from "../../raft/state.js";
-import { ETCD_LIMITS, raftId, requestTimeoutUs } from "../model.js";
-import type { LoggedRequest, ResponseBody } from "../requests.js";
-import * as errors from "./api-errors.js";
-import type { GroupContext, Proposal } from "./process-types.js";
-import { isConnectedSince, quorumOf } from "./reconfiguration.js";
-import type { Server } from "./server.js";
+import type { Micros } from "../../base/units/time.ts";
+import { type ConfigurationChange, NONE } from "../../raft/state.ts";
+import { ETCD_LIMITS, raftId, requestTimeoutUs } from "../model.ts";
+import type { LoggedRequest, ResponseBody } from "../requests.ts";
+import * as errors from "./api-errors.ts";
+import type { GroupContext, Proposal } from "./process-types.ts";
+import { isConnectedSince, quorumOf } from "./reconfiguration.ts";
+import type { Server } from "./server.ts";
 
 /** The overhead of a proposal in addition to its key and value. */
 const PROPOSAL_BYTES = 60;

@@ -5,10 +5,10 @@
  * them afterwards.
  */
 
-import type { AppliedBy } from "../../raft/computed.js";
-import type { Effects, RaftConfig } from "../../raft/host.js";
-import type { Message } from "../../raft/messages.js";
-import { RaftNode } from "../../raft/node.js";
+import type { AppliedBy } from "../../raft/computed.ts";
+import type { Effects, RaftConfig } from "../../raft/host.ts";
+import type { Message } from "../../raft/messages.ts";
+import { RaftNode } from "../../raft/node.ts";
 import {
   type ConfigurationChange,
   type DurableImage,
@@ -16,9 +16,9 @@ import {
   NONE,
   type Role,
   type Snapshot,
-} from "../../raft/state.js";
-import type { HeartbeatId } from "../tcp/types.js";
-import { Outbox } from "./outbox.js";
+} from "../../raft/state.ts";
+import type { HeartbeatId } from "../tcp/types.ts";
+import { Outbox } from "./outbox.ts";
 
 /** What the loop needs from its process. */
 export interface RaftLoopHost {

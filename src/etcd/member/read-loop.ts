@@ -2,8 +2,8 @@
  * Serves the linearizable reads of one process, like etcd's linearizableReadLoop. It runs one ReadIndex round
  * at a time for all reads that were waiting when the round started. Later reads wait for the next round.
  */
-import type { Micros } from "../../base/units/time.js";
-import { ETCD_LIMITS } from "../model.js";
+import type { Micros } from "../../base/units/time.ts";
+import { ETCD_LIMITS } from "../model.ts";
 
 /** The reason why a read failed. The request handler translates it to an etcd error. */
 export type ReadFailure = "leaderChanged" | "timeout";

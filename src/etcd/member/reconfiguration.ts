@@ -2,9 +2,9 @@
  * etcd's strict reconfiguration check, which rejects a membership change that would leave less than a quorum
  * of started or connected members (server/etcdserver/api/membership and server.go in 3.5).
  */
-import type { Micros } from "../../base/units/time.js";
-import type { MemberNumber } from "../model.js";
-import type { PeerTransport } from "../peers/types.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { MemberNumber } from "../model.ts";
+import type { PeerTransport } from "../peers/types.ts";
 
 /** The voters according to the member that handles the request. */
 export interface VoterCounts {

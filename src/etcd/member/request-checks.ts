@@ -1,8 +1,8 @@
 /**
  * The checks that a member's API makes before it proposes or serves a request (api/v3rpc/key.go in etcd 3.5).
  */
-import type { Key, LoggedRequest, Request, TxnOperation, TxnRequest } from "../requests.js";
-import { DUPLICATE_KEY, EMPTY_KEY, type ErrorOutcome, TOO_MANY_OPERATIONS } from "../store/store-errors.js";
+import type { Key, LoggedRequest, Request, TxnOperation, TxnRequest } from "../requests.ts";
+import { DUPLICATE_KEY, EMPTY_KEY, type ErrorOutcome, TOO_MANY_OPERATIONS } from "../store/store-errors.ts";
 
 /**
  * The maximum number of comparisons in a transaction, and of operations in each of its branches

@@ -3,10 +3,10 @@
  * immediate response. The more involved request types are handled in separate files.
  */
 
-import type { Micros } from "../../base/units/time.js";
-import type { CounterBasedStream } from "../../engine/random.js";
-import { quantile } from "../../engine/variates.js";
-import { NONE } from "../../raft/state.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { CounterBasedStream } from "../../engine/random.ts";
+import { quantile } from "../../engine/variates.ts";
+import { NONE } from "../../raft/state.ts";
 import type {
   LoggedRequest,
   RangeRequest,
@@ -14,18 +14,18 @@ import type {
   Response,
   ResponseBody,
   TxnRequest,
-} from "../requests.js";
-import { NO_SPACE } from "../store/store-errors.js";
-import type { Socket, SocketOwner } from "../tcp/types.js";
-import * as errors from "./api-errors.js";
-import { ClientConnection } from "./client-connection.js";
-import { LeaderRequests, LeaseRequests } from "./leader-requests.js";
-import { MemberRequests } from "./member-requests.js";
-import type { GroupContext } from "./process-types.js";
-import { type Cancel, Proposals, type Respond } from "./proposals.js";
-import { isReadOnlyTxn, isSerializableTxn, validateRequest } from "./request-checks.js";
-import type { Server } from "./server.js";
-import { WatchStreams } from "./watch-streams.js";
+} from "../requests.ts";
+import { NO_SPACE } from "../store/store-errors.ts";
+import type { Socket, SocketOwner } from "../tcp/types.ts";
+import * as errors from "./api-errors.ts";
+import { ClientConnection } from "./client-connection.ts";
+import { LeaderRequests, LeaseRequests } from "./leader-requests.ts";
+import { MemberRequests } from "./member-requests.ts";
+import type { GroupContext } from "./process-types.ts";
+import { type Cancel, Proposals, type Respond } from "./proposals.ts";
+import { isReadOnlyTxn, isSerializableTxn, validateRequest } from "./request-checks.ts";
+import type { Server } from "./server.ts";
+import { WatchStreams } from "./watch-streams.ts";
 
 /**
  * The delay before a member retries a failed proposal to announce its start (etcd's publish step). The real

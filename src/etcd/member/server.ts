@@ -3,12 +3,12 @@
  * discarded when the process exits, and only the member's disk survives (see member.ts).
  */
 
-import type { Micros } from "../../base/units/time.js";
-import { DelaySequence } from "../../engine/delay-sequence.js";
-import type { Inbox } from "../../engine/paused-process.js";
-import { membersOf } from "../../raft/configuration.js";
-import type { RaftConfig } from "../../raft/host.js";
-import type { Message } from "../../raft/messages.js";
+import type { Micros } from "../../base/units/time.ts";
+import { DelaySequence } from "../../engine/delay-sequence.ts";
+import type { Inbox } from "../../engine/paused-process.ts";
+import { membersOf } from "../../raft/configuration.ts";
+import type { RaftConfig } from "../../raft/host.ts";
+import type { Message } from "../../raft/messages.ts";
 import {
   type Configuration,
   type ConfigurationChange,
@@ -18,21 +18,21 @@ import {
   NONE,
   type Role,
   type Snapshot,
-} from "../../raft/state.js";
-import { ETCD_LIMITS, type MemberNumber, raftId, requestTimeoutUs } from "../model.js";
-import type { PeerTransport, PeerUpcalls } from "../peers/types.js";
-import { Store, type StoreSnapshot } from "../store/store.js";
-import { WatchHub } from "../store/watch.js";
-import type { HeartbeatId } from "../tcp/types.js";
-import { Defragmentation } from "./defragmentation.js";
-import { HostedEntries } from "./hosted-entries.js";
-import { LogRetention } from "./log-retention.js";
-import { MESSAGE_BYTES, messageBytes } from "./message-bytes.js";
-import { OutgoingSnapshots } from "./outgoing-snapshots.js";
-import type { GroupContext } from "./process-types.js";
-import { RaftLoop, type RaftLoopHost } from "./raft-loop.js";
-import { ReadLoop } from "./read-loop.js";
-import { RequestHandler } from "./request-handler.js";
+} from "../../raft/state.ts";
+import { ETCD_LIMITS, type MemberNumber, raftId, requestTimeoutUs } from "../model.ts";
+import type { PeerTransport, PeerUpcalls } from "../peers/types.ts";
+import { Store, type StoreSnapshot } from "../store/store.ts";
+import { WatchHub } from "../store/watch.ts";
+import type { HeartbeatId } from "../tcp/types.ts";
+import { Defragmentation } from "./defragmentation.ts";
+import { HostedEntries } from "./hosted-entries.ts";
+import { LogRetention } from "./log-retention.ts";
+import { MESSAGE_BYTES, messageBytes } from "./message-bytes.ts";
+import { OutgoingSnapshots } from "./outgoing-snapshots.ts";
+import type { GroupContext } from "./process-types.ts";
+import { RaftLoop, type RaftLoopHost } from "./raft-loop.ts";
+import { ReadLoop } from "./read-loop.ts";
+import { RequestHandler } from "./request-handler.ts";
 
 /**
  * The raft loop counts as active if its last tick was less than this many tick intervals ago (isActive in

@@ -1,11 +1,11 @@
 /** Delivers the events of a process's watches to the connections on which they were created. */
 
-import type { ClientMessage, Response, ResponseBody, WatchEvent, WatchRequest } from "../requests.js";
-import { RESPONSE_BYTES } from "../requests.js";
-import { WATCH_PROGRESS_US, WATCH_SYNC_US, type WatchDelivery } from "../store/watch.js";
-import type { Socket } from "../tcp/types.js";
-import type { GroupContext } from "./process-types.js";
-import type { Server } from "./server.js";
+import type { ClientMessage, Response, ResponseBody, WatchEvent, WatchRequest } from "../requests.ts";
+import { RESPONSE_BYTES } from "../requests.ts";
+import { WATCH_PROGRESS_US, WATCH_SYNC_US, type WatchDelivery } from "../store/watch.ts";
+import type { Socket } from "../tcp/types.ts";
+import type { GroupContext } from "./process-types.ts";
+import type { Server } from "./server.ts";
 
 interface Stream {
   readonly socket: Socket;

@@ -3,12 +3,12 @@
  * them, two in each direction, and each stream is dialled by its reader. Without a stream, messages are sent
  * as individual HTTP requests (peer.go, stream.go, pipeline.go and snapshot_sender.go at v3.5.30).
  */
-import { assert, unreachable } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import type { InstallSnapshot, Message } from "../../raft/messages.js";
-import { dialTimeoutUs, ETCD_LIMITS, type EtcdModel, type HostId, type MemberNumber } from "../model.js";
-import type { HeartbeatId, Network, Socket, SocketOwner } from "../tcp/types.js";
-import { Pipeline, POST_IDLE_TIMEOUT_US, PostServer, SnapshotPost } from "./pipeline.js";
+import { assert, unreachable } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { InstallSnapshot, Message } from "../../raft/messages.ts";
+import { dialTimeoutUs, ETCD_LIMITS, type EtcdModel, type HostId, type MemberNumber } from "../model.ts";
+import type { HeartbeatId, Network, Socket, SocketOwner } from "../tcp/types.ts";
+import { Pipeline, POST_IDLE_TIMEOUT_US, PostServer, SnapshotPost } from "./pipeline.ts";
 import {
   type PeerContext,
   PeerPurpose,
@@ -18,10 +18,10 @@ import {
   STREAM_GONE,
   STREAM_REFUSED,
   type StreamChannel,
-} from "./protocol.js";
-import { StreamReader, StreamWriter } from "./stream.js";
-import type { PeerTimers } from "./timers.js";
-import type { Backlog, PeerTransport, PeerUpcalls } from "./types.js";
+} from "./protocol.ts";
+import { StreamReader, StreamWriter } from "./stream.ts";
+import type { PeerTimers } from "./timers.ts";
+import type { Backlog, PeerTransport, PeerUpcalls } from "./types.ts";
 
 export interface HttpPeersSetup {
   readonly network: Network;

@@ -3,10 +3,10 @@
  * snapshots.
  */
 
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { InstallSnapshot, Message } from "../../raft/messages.js";
-import type { HostId, MemberNumber } from "../model.js";
-import type { HeartbeatId, Socket, SocketOwner } from "../tcp/types.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { InstallSnapshot, Message } from "../../raft/messages.ts";
+import type { HostId, MemberNumber } from "../model.ts";
+import type { HeartbeatId, Socket, SocketOwner } from "../tcp/types.ts";
 import {
   type OutgoingMessage,
   type PeerContext,
@@ -16,8 +16,8 @@ import {
   POST_REFUSED,
   REQUEST_HEADER_BYTES,
   RESPONSE_HEADER_BYTES,
-} from "./protocol.js";
-import type { Backlog } from "./types.js";
+} from "./protocol.ts";
+import type { Backlog } from "./types.ts";
 
 /**
  * Maximum concurrent requests to one peer (connPerPipeline in rafthttp) and maximum queued messages

@@ -1,10 +1,10 @@
 /** The control messages of the peer transport, and the types that its parts share. */
 
-import type { Micros } from "../../base/units/time.js";
-import type { Message } from "../../raft/messages.js";
-import type { EtcdModel, HostId, MemberNumber } from "../model.js";
-import type { HeartbeatId, Network, Redialler, Socket, SocketOwner } from "../tcp/types.js";
-import type { PeerUpcalls } from "./types.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { Message } from "../../raft/messages.ts";
+import type { EtcdModel, HostId, MemberNumber } from "../model.ts";
+import type { HeartbeatId, Network, Redialler, Socket, SocketOwner } from "../tcp/types.ts";
+import type { PeerUpcalls } from "./types.ts";
 
 /**
  * The kinds of connection between two members. The "append" stream carries only AppendEntries (msgAppV2 in

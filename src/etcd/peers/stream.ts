@@ -3,10 +3,10 @@
  * the reader, which dials.
  */
 
-import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
-import type { Message } from "../../raft/messages.js";
-import { ETCD_LIMITS, type HostId, type MemberNumber } from "../model.js";
-import type { CloseReason, HeartbeatId, Redialler, Socket } from "../tcp/types.js";
+import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.ts";
+import type { Message } from "../../raft/messages.ts";
+import { ETCD_LIMITS, type HostId, type MemberNumber } from "../model.ts";
+import type { CloseReason, HeartbeatId, Redialler, Socket } from "../tcp/types.ts";
 import {
   type OutgoingMessage,
   type PeerContext,
@@ -18,7 +18,7 @@ import {
   STREAM_REFUSED,
   STREAM_REQUEST,
   type StreamChannel,
-} from "./protocol.js";
+} from "./protocol.ts";
 
 /** Maximum number of messages queued for a blocked writer (streamBufSize in rafthttp). */
 const STREAM_BUFFER = 4096;

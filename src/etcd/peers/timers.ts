@@ -1,8 +1,8 @@
 /** Handles the "peer-timer" events, which run the delayed actions of the members' transports. */
 
-import type { Micros } from "../../base/units/time.js";
-import { SlotTable } from "../../engine/slots.js";
-import type { EtcdClock, EtcdHandlers } from "../events.js";
+import type { Micros } from "../../base/units/time.ts";
+import { SlotTable } from "../../engine/slots.ts";
+import type { EtcdClock, EtcdHandlers } from "../events.ts";
 
 /**
  * One instance serves the whole group. Register its `handlers` with the simulation behind `clock`. Timers

@@ -1,9 +1,9 @@
 /** The interface between a member's raft loop and its peer transport, modelled on etcd's rafthttp. */
 
-import type { Micros } from "../../base/units/time.js";
-import type { Message } from "../../raft/messages.js";
-import type { HostId, MemberNumber } from "../model.js";
-import type { HeartbeatId } from "../tcp/types.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { Message } from "../../raft/messages.ts";
+import type { HostId, MemberNumber } from "../model.ts";
+import type { HeartbeatId } from "../tcp/types.ts";
 
 /**
  * Callbacks from the transport to the process. They are never called from within one of the transport's

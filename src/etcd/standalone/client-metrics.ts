@@ -1,13 +1,13 @@
 /** The client-side metrics of a run: outages, latency, stale reads and acknowledged writes. */
 
-import { type EtcdMetricName, etcdMeasurement, type Measurement } from "../../base/metrics/metric-table.js";
-import { Quantiles } from "../../base/metrics/quantiles.js";
-import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
-import type { ClientRecord, RecordSink } from "../clients/client-record.js";
-import { operationNumberOf } from "./clients.js";
-import { HISTORY_LENGTH_MAX } from "./history.js";
-import type { ClientPlan, EtcdVariant } from "./model.js";
-import type { OutagePeriods } from "./results.js";
+import { type EtcdMetricName, etcdMeasurement, type Measurement } from "../../base/metrics/metric-table.ts";
+import { Quantiles } from "../../base/metrics/quantiles.ts";
+import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.ts";
+import type { ClientRecord, RecordSink } from "../clients/client-record.ts";
+import { operationNumberOf } from "./clients.ts";
+import { HISTORY_LENGTH_MAX } from "./history.ts";
+import type { ClientPlan, EtcdVariant } from "./model.ts";
+import type { OutagePeriods } from "./results.ts";
 
 /** The prefix of the metric names for each operation. */
 const KINDS = { put: "write", lin: "linearizableRead", ser: "serializableRead" } as const;

@@ -3,20 +3,20 @@
  * next target.
  */
 
-import type { Micros } from "../../base/units/time.js";
-import type { CounterBasedStream, RandomStreams } from "../../engine/random.js";
-import { quantile, type Variate } from "../../engine/variates.js";
-import type { ClientHost, Sleeper } from "../clients/client.js";
-import { type ClientRecord, type RecordSink, type Target, targetOf } from "../clients/client-record.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { CounterBasedStream, RandomStreams } from "../../engine/random.ts";
+import { quantile, type Variate } from "../../engine/variates.ts";
+import type { ClientHost, Sleeper } from "../clients/client.ts";
+import { type ClientRecord, type RecordSink, type Target, targetOf } from "../clients/client-record.ts";
 import {
   type OperationSource,
   type PlannedOperation,
   readOf,
   recordOf,
   SequentialClient,
-} from "../clients/workloads.js";
-import type { EtcdModel } from "../model.js";
-import type { ClientPlan } from "./model.js";
+} from "../clients/workloads.ts";
+import type { EtcdModel } from "../model.ts";
+import type { ClientPlan } from "./model.ts";
 
 /** Clients start at random times within this span, so that they do not run in lockstep. */
 const START_SPREAD_US: Micros = 100_000;

@@ -1,14 +1,14 @@
 /** Records the abnormal conditions of one run of an etcd study, with their causes. */
-import type { CauseName, ConditionRow } from "../../base/metrics/conditions.js";
-import { listText } from "../../base/words.js";
-import { majority } from "../../raft/quorum.js";
-import { type EtcdCondition, serversByProgress } from "../database/host.js";
-import { LEADERLESS_MIN_US, leaderlessReason } from "../leaderless.js";
-import { type MemberNumber, raftId } from "../model.js";
-import type { EtcdSimulation } from "../simulation.js";
-import type { Leadership } from "./leadership.js";
-import type { EtcdVariant, EventPlan, StudyAction } from "./model.js";
-import type { OccurrenceRow } from "./results.js";
+import type { CauseName, ConditionRow } from "../../base/metrics/conditions.ts";
+import { listText } from "../../base/words.ts";
+import { majority } from "../../raft/quorum.ts";
+import { type EtcdCondition, serversByProgress } from "../database/host.ts";
+import { LEADERLESS_MIN_US, leaderlessReason } from "../leaderless.ts";
+import { type MemberNumber, raftId } from "../model.ts";
+import type { EtcdSimulation } from "../simulation.ts";
+import type { Leadership } from "./leadership.ts";
+import type { EtcdVariant, EventPlan, StudyAction } from "./model.ts";
+import type { OccurrenceRow } from "./results.ts";
 
 const STOPPING_FAULTS: readonly StudyAction["kind"][] = ["crash", "power"];
 const FAULTS: readonly StudyAction["kind"][] = [

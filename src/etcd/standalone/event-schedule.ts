@@ -2,12 +2,12 @@
  * Schedules the events (faults and operator actions) of one variant of an etcd study. Each time an event
  * occurs, its target, its end and its outcome are recorded.
  */
-import { assert, present } from "../../base/assert.js";
-import { MILLISECOND, type Micros } from "../../base/units/time.js";
-import type { CounterBasedStream, RandomStreams } from "../../engine/random.js";
-import { quantile, type Variate } from "../../engine/variates.js";
-import type { EtcdVariant, EventPlan, StudyAction } from "./model.js";
-import type { OccurrenceRow } from "./results.js";
+import { assert, present } from "../../base/assert.ts";
+import { MILLISECOND, type Micros } from "../../base/units/time.ts";
+import type { CounterBasedStream, RandomStreams } from "../../engine/random.ts";
+import { quantile, type Variate } from "../../engine/variates.ts";
+import type { EtcdVariant, EventPlan, StudyAction } from "./model.ts";
+import type { OccurrenceRow } from "./results.ts";
 
 /** An event that targets the leader waits while there is no leader. This is how often it checks again. */
 const LEADER_POLL_US: Micros = 10 * MILLISECOND;

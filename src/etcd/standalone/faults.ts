@@ -3,16 +3,16 @@
  * both have ended.
  */
 
-import { unreachable } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import { scaled } from "../../engine/variates.js";
-import type { Backup, StartOptions } from "../group-types.js";
-import type { HostId, MemberNumber, PathModel } from "../model.js";
-import type { EtcdSimulation } from "../simulation.js";
-import type { AppliedAction, Occurrence } from "./event-schedule.js";
-import type { EtcdVariant, StudyAction, StudyLink, StudyScope } from "./model.js";
-import type { Operator } from "./operator.js";
-import { SecondQuorum } from "./second-quorum.js";
+import { unreachable } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { scaled } from "../../engine/variates.ts";
+import type { Backup, StartOptions } from "../group-types.ts";
+import type { HostId, MemberNumber, PathModel } from "../model.ts";
+import type { EtcdSimulation } from "../simulation.ts";
+import type { AppliedAction, Occurrence } from "./event-schedule.ts";
+import type { EtcdVariant, StudyAction, StudyLink, StudyScope } from "./model.ts";
+import type { Operator } from "./operator.ts";
+import { SecondQuorum } from "./second-quorum.ts";
 
 /** The members that an event affects. */
 interface FaultTarget {

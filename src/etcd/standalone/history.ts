@@ -1,8 +1,8 @@
 /** Records the role and term of every member over a run, for the timeline of the report. */
-import type { Micros } from "../../base/units/time.js";
-import type { Member } from "../member/member.js";
-import { type MemberNumber, raftId } from "../model.js";
-import type { MemberChange, MemberState } from "./results.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { Member } from "../member/member.ts";
+import { type MemberNumber, raftId } from "../model.ts";
+import type { MemberChange, MemberState } from "./results.ts";
 
 /** The most changes, and the most outages of one client, that a run keeps. This bounds the memory of long runs. */
 export const HISTORY_LENGTH_MAX = 4000;

@@ -3,12 +3,12 @@
  * as the leader only while it is running and can exchange packets with a quorum of its voters. The caller
  * must report every change of a role, process or link that could affect this.
  */
-import { assert, present } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import type { Role } from "../../raft/state.js";
-import type { EtcdModel, MemberNumber } from "../model.js";
-import type { EtcdSimulation } from "../simulation.js";
-import type { ElectionCause, ElectionRow } from "./results.js";
+import { assert, present } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { Role } from "../../raft/state.ts";
+import type { EtcdModel, MemberNumber } from "../model.ts";
+import type { EtcdSimulation } from "../simulation.ts";
+import type { ElectionCause, ElectionRow } from "./results.ts";
 
 interface Campaign {
   readonly isUnnecessary: boolean;

@@ -4,14 +4,14 @@
  * looked up in that member's key history.
  */
 
-import { type EtcdMetricName, etcdMeasurement, type Measurement } from "../../base/metrics/metric-table.js";
-import { MILLISECOND, type Micros } from "../../base/units/time.js";
-import type { MemberNumber } from "../model.js";
-import type { EtcdSimulation } from "../simulation.js";
-import type { ClientMetrics } from "./client-metrics.js";
-import { operationNumberOf } from "./clients.js";
-import type { Leadership } from "./leadership.js";
-import type { ClientPlan, EtcdVariant } from "./model.js";
+import { type EtcdMetricName, etcdMeasurement, type Measurement } from "../../base/metrics/metric-table.ts";
+import { MILLISECOND, type Micros } from "../../base/units/time.ts";
+import type { MemberNumber } from "../model.ts";
+import type { EtcdSimulation } from "../simulation.ts";
+import type { ClientMetrics } from "./client-metrics.ts";
+import { operationNumberOf } from "./clients.ts";
+import type { Leadership } from "./leadership.ts";
+import type { ClientPlan, EtcdVariant } from "./model.ts";
 
 interface Recovery {
   readonly member: MemberNumber;

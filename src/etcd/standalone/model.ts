@@ -4,10 +4,10 @@
  * the start of the run.
  */
 
-import type { MetricRef } from "../../base/metrics/ranking.js";
-import type { Micros } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
-import type { EtcdModel, HostId, MaintenanceCommand, MemberNumber } from "../model.js";
+import type { MetricRef } from "../../base/metrics/ranking.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { Variate } from "../../base/units/variate.ts";
+import type { EtcdModel, HostId, MaintenanceCommand, MemberNumber } from "../model.ts";
 
 export interface EtcdStudyModel {
   readonly name: string;

@@ -3,20 +3,20 @@
  * succeed.
  */
 
-import type { CauseName } from "../../base/metrics/conditions.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { ClientHost } from "../clients/client.js";
-import { targetOf } from "../clients/client-record.js";
-import type { Database } from "../database/database.js";
-import { NOT_ENOUGH_STARTED, UNHEALTHY } from "../member/api-errors.js";
-import type { MaintenanceCommand } from "../model.js";
-import { type MemberNumber, requestTimeoutUs } from "../model.js";
-import type { Request } from "../requests.js";
-import type { EtcdSimulation } from "../simulation.js";
-import type { StudyConditions } from "./conditions.js";
-import type { Occurrence } from "./event-schedule.js";
-import type { Leadership } from "./leadership.js";
-import type { EtcdVariant, StudyAction } from "./model.js";
+import type { CauseName } from "../../base/metrics/conditions.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { ClientHost } from "../clients/client.ts";
+import { targetOf } from "../clients/client-record.ts";
+import type { Database } from "../database/database.ts";
+import { NOT_ENOUGH_STARTED, UNHEALTHY } from "../member/api-errors.ts";
+import type { MaintenanceCommand } from "../model.ts";
+import { type MemberNumber, requestTimeoutUs } from "../model.ts";
+import type { Request } from "../requests.ts";
+import type { EtcdSimulation } from "../simulation.ts";
+import type { StudyConditions } from "./conditions.ts";
+import type { Occurrence } from "./event-schedule.ts";
+import type { Leadership } from "./leadership.ts";
+import type { EtcdVariant, StudyAction } from "./model.ts";
 
 type OperatorAction = Extract<
   StudyAction,

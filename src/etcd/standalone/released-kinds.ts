@@ -1,5 +1,5 @@
 /** The words that the released formats have for the events of an EtcdStudy. */
-import type { StudyAction } from "./model.js";
+import type { StudyAction } from "./model.ts";
 
 const RELEASED_KINDS: Readonly<Partial<Record<StudyAction["kind"], string>>> = {
   crash: "kill",

@@ -3,10 +3,10 @@
  * built.
  */
 
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import type { MetricValue } from "../../base/metrics/replication.js";
-import type { Micros } from "../../base/units/time.js";
-import type { StudyAction } from "./model.js";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import type { MetricValue } from "../../base/metrics/replication.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { StudyAction } from "./model.ts";
 
 /**
  * The reason for an election:

@@ -2,28 +2,28 @@
  * Runs one variant of an etcd study once. The same variant, seed and replication always give the same result.
  */
 
-import { present } from "../../base/assert.js";
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { type EtcdMetricName, etcdMeasurement, type Measurement } from "../../base/metrics/metric-table.js";
-import { meanOf } from "../../base/units/lists.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { RunDigest } from "../../engine/digest.js";
-import type { ClientHost } from "../clients/client.js";
-import { Database } from "../database/database.js";
-import { type DatabaseHost, serversByProgress } from "../database/host.js";
-import type { MemberNumber } from "../model.js";
-import { EtcdSimulation } from "../simulation.js";
-import { ClientMetrics } from "./client-metrics.js";
-import { startClient } from "./clients.js";
-import { StudyConditions } from "./conditions.js";
-import { EventSchedule } from "./event-schedule.js";
-import { Faults } from "./faults.js";
-import { MemberHistory } from "./history.js";
-import { Leadership } from "./leadership.js";
-import { LostWrites } from "./lost-writes.js";
-import type { EtcdStudyModel, EtcdVariant } from "./model.js";
-import { Operator } from "./operator.js";
-import type { ElectionRow, EtcdHistory, EtcdReplication, OccurrenceRow } from "./results.js";
+import { present } from "../../base/assert.ts";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import { type EtcdMetricName, etcdMeasurement, type Measurement } from "../../base/metrics/metric-table.ts";
+import { meanOf } from "../../base/units/lists.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { RunDigest } from "../../engine/digest.ts";
+import type { ClientHost } from "../clients/client.ts";
+import { Database } from "../database/database.ts";
+import { type DatabaseHost, serversByProgress } from "../database/host.ts";
+import type { MemberNumber } from "../model.ts";
+import { EtcdSimulation } from "../simulation.ts";
+import { ClientMetrics } from "./client-metrics.ts";
+import { startClient } from "./clients.ts";
+import { StudyConditions } from "./conditions.ts";
+import { EventSchedule } from "./event-schedule.ts";
+import { Faults } from "./faults.ts";
+import { MemberHistory } from "./history.ts";
+import { Leadership } from "./leadership.ts";
+import { LostWrites } from "./lost-writes.ts";
+import type { EtcdStudyModel, EtcdVariant } from "./model.ts";
+import { Operator } from "./operator.ts";
+import type { ElectionRow, EtcdHistory, EtcdReplication, OccurrenceRow } from "./results.ts";
 
 const ROLES = { follower: 0, "pre-candidate": 1, candidate: 2, leader: 3 } as const;
 

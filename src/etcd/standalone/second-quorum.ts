@@ -2,12 +2,12 @@
  * Follows the members that had no power during a forced recovery. A study's operator reaches every other host, even
  * during a partition, and stops its member.
  */
-import type { Micros } from "../../base/units/time.js";
-import { type EtcdCondition, serversByProgress } from "../database/host.js";
-import { FormerMembers } from "../former-members.js";
-import { type HostId, type MemberNumber, raftId } from "../model.js";
-import type { EtcdSimulation } from "../simulation.js";
-import type { ClientPlan } from "./model.js";
+import type { Micros } from "../../base/units/time.ts";
+import { type EtcdCondition, serversByProgress } from "../database/host.ts";
+import { FormerMembers } from "../former-members.ts";
+import { type HostId, type MemberNumber, raftId } from "../model.ts";
+import type { EtcdSimulation } from "../simulation.ts";
+import type { ClientPlan } from "./model.ts";
 
 export class SecondQuorum {
   /** For how long each client could write to the former members, until the last {@link update}. */

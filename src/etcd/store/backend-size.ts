@@ -1,6 +1,6 @@
 /** Estimates the size of the bbolt database file, and the cost of a request against the quota. */
-import { assert } from "../../base/assert.js";
-import type { DeleteRangeRequest, LoggedRequest, PutRequest, RangeRequest, Request } from "../requests.js";
+import { assert } from "../../base/assert.ts";
+import type { DeleteRangeRequest, LoggedRequest, PutRequest, RangeRequest, Request } from "../requests.ts";
 
 /** The page size, and the number of pages in an empty database. */
 const PAGE_BYTES = 4096;

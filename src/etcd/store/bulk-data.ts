@@ -2,7 +2,7 @@
  * Data of which only the size is simulated. Gigabytes of small keys would cost millions of log entries, so one entry
  * stands for all the writes of a period. Sizes are bytes of the database file.
  */
-import { type BackendSize, storedBytesOf } from "./backend-size.js";
+import { type BackendSize, storedBytesOf } from "./backend-size.ts";
 
 /** The values that one revision replaced or deleted. They take up space until that revision is compacted. */
 interface ObsoleteValues {

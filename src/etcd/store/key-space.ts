@@ -4,10 +4,10 @@
  * the last compaction are kept, so that past revisions can be read and watched. A deletion leaves a
  * tombstone, which is a {@link KeyValue} with version 0.
  */
-import { assert } from "../../base/assert.js";
-import type { Key, KeyValue, WatchEvent } from "../requests.js";
-import { type BackendSize, revisionBytes } from "./backend-size.js";
-import { COMPACTED, type ErrorOutcome, FUTURE_REVISION } from "./store-errors.js";
+import { assert } from "../../base/assert.ts";
+import type { Key, KeyValue, WatchEvent } from "../requests.ts";
+import { type BackendSize, revisionBytes } from "./backend-size.ts";
+import { COMPACTED, type ErrorOutcome, FUTURE_REVISION } from "./store-errors.ts";
 
 /** Tracks which keys are attached to each lease. */
 export interface LeaseKeys {

@@ -4,11 +4,11 @@
  * their expiry times. A new leader therefore gives every lease its full TTL again. Lease checkpoints are off
  * by default in 3.5 and are not modelled.
  */
-import { assert, present } from "../../base/assert.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { type EtcdModel, requestTimeoutUs } from "../model.js";
-import type { Key } from "../requests.js";
-import { type ErrorOutcome, LEASE_EXISTS, LEASE_NOT_FOUND, LEASE_TTL_TOO_LARGE } from "./store-errors.js";
+import { assert, present } from "../../base/assert.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { type EtcdModel, requestTimeoutUs } from "../model.ts";
+import type { Key } from "../requests.ts";
+import { type ErrorOutcome, LEASE_EXISTS, LEASE_NOT_FOUND, LEASE_TTL_TOO_LARGE } from "./store-errors.ts";
 
 /**
  * The approximate maximum number of leases that are revoked per second. The expiry check runs every 500 ms,

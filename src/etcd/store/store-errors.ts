@@ -1,7 +1,7 @@
 /**
  * The errors of etcd's state machine and request validation, as clients see them (api/v3rpc/rpctypes in 3.5).
  */
-import type { ErrorCode, ResponseBody } from "../requests.js";
+import type { ErrorCode, ResponseBody } from "../requests.ts";
 
 export type ErrorOutcome = Extract<ResponseBody, { readonly type: "error" }>;
 

@@ -4,11 +4,11 @@
  * from local values such as lease expiry times and the size of the database file. The store has no clock;
  * callers pass in the time.
  */
-import { assert } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import { RunDigest } from "../../engine/digest.js";
-import { isReadOnlyTxn } from "../member/request-checks.js";
-import { ETCD_MODEL_DEFAULTS, type EtcdModel, type MemberNumber } from "../model.js";
+import { assert } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { RunDigest } from "../../engine/digest.ts";
+import { isReadOnlyTxn } from "../member/request-checks.ts";
+import { ETCD_MODEL_DEFAULTS, type EtcdModel, type MemberNumber } from "../model.ts";
 import type {
   AlarmRequest,
   BulkWriteRequest,
@@ -26,7 +26,7 @@ import type {
   TxnRequest,
   TxnResult,
   WatchEvent,
-} from "../requests.js";
+} from "../requests.ts";
 import {
   BackendSize,
   fileBytesOf,
@@ -34,11 +34,11 @@ import {
   quotaCost,
   storedBytesOf,
   valueBytes,
-} from "./backend-size.js";
-import { BulkData, type BulkDataSnapshot } from "./bulk-data.js";
-import { KeySpace, type KeySpaceSnapshot } from "./key-space.js";
-import { type GrantedLease, Lessor, type LessorModel } from "./lessor.js";
-import { COMPACTED, type ErrorOutcome, FUTURE_REVISION, LEASE_NOT_FOUND, NO_SPACE } from "./store-errors.js";
+} from "./backend-size.ts";
+import { BulkData, type BulkDataSnapshot } from "./bulk-data.ts";
+import { KeySpace, type KeySpaceSnapshot } from "./key-space.ts";
+import { type GrantedLease, Lessor, type LessorModel } from "./lessor.ts";
+import { COMPACTED, type ErrorOutcome, FUTURE_REVISION, LEASE_NOT_FOUND, NO_SPACE } from "./store-errors.ts";
 
 /** The part of an {@link EtcdModel} that a store needs. */
 export type StoreModel = LessorModel & Pick<EtcdModel, "quotaBytes" | "database">;
@@ -172,7 +172,7 @@ export class Store {
 
   /**
    * Applies a committed entry. Each entry must be applied once, in order. The request must have passed
-   * {@link import("../member/request-checks.js").validateRequest} before it was proposed.
+   * {@link import("../member/request-checks.ts").validateRequest} before it was proposed.
    */
   apply(request: LoggedRequest, index: number, nowUs: Micros): ApplyResult {
     assert(index > this.#appliedIndex, "an entry was applied twice or out of order");

@@ -7,10 +7,10 @@
  * Deliveries to different watches are ordered by the creation of the watches, whereas etcd uses the iteration
  * order of a map.
  */
-import { assert } from "../../base/assert.js";
-import { MILLISECOND, MINUTE, type Micros } from "../../base/units/time.js";
-import { isInRange } from "../member/request-checks.js";
-import type { Key, ResponseBody, WatchEvent, WatchRequest } from "../requests.js";
+import { assert } from "../../base/assert.ts";
+import { MILLISECOND, MINUTE, type Micros } from "../../base/units/time.ts";
+import { isInRange } from "../member/request-checks.ts";
+import type { Key, ResponseBody, WatchEvent, WatchRequest } from "../requests.ts";
 
 /**
  * The interval at which watches that are behind the store (unsynced watches) are sent the events that they
@@ -45,7 +45,7 @@ export interface WatchDelivery {
   readonly compactRevision: number;
 }
 
-/** The history from which watches catch up. {@link import("./store.js").Store} implements it. */
+/** The history from which watches catch up. {@link import("./store.ts").Store} implements it. */
 export interface WatchHistory {
   readonly revision: number;
   readonly compactRevision: number;

@@ -2,12 +2,12 @@
  * The table of TCP connections, indexed by endpoint id and by pair of hosts, and the ways in which a
  * connection ends.
  */
-import type { HostId } from "../model.js";
-import { type Kernel, TcpEndpoint } from "./endpoint.js";
-import type { KeepAlive } from "./keep-alive.js";
-import { type Dial, EndpointState, EndpointTimer, FIN } from "./kernel.js";
-import type { TcpPath } from "./path.js";
-import type { CloseReason, SocketOwner } from "./types.js";
+import type { HostId } from "../model.ts";
+import { type Kernel, TcpEndpoint } from "./endpoint.ts";
+import type { KeepAlive } from "./keep-alive.ts";
+import { type Dial, EndpointState, EndpointTimer, FIN } from "./kernel.ts";
+import type { TcpPath } from "./path.ts";
+import type { CloseReason, SocketOwner } from "./types.ts";
 
 export class Connections {
   /** Indexed by endpoint id. Free ids hold undefined. */

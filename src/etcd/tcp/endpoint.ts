@@ -12,9 +12,9 @@
  * and a hole is a lost segment that later segments have overtaken. The rules follow RFC 6298 and Linux's
  * tcp_input.c and tcp_timer.c.
  */
-import { assert } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import type { HostId } from "../model.js";
+import { assert } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { HostId } from "../model.ts";
 import {
   ACCEPT,
   type Dial,
@@ -24,14 +24,14 @@ import {
   type KernelEvents,
   PING,
   type Segment,
-} from "./kernel.js";
-import type { TcpPath } from "./path.js";
-import { Pings } from "./pings.js";
-import { RetransmissionTimer } from "./retransmission-timer.js";
-import { SendQueue } from "./send-queue.js";
-import { EndpointTimers } from "./timers.js";
-import type { CloseReason, HeartbeatId, Socket, SocketOwner } from "./types.js";
-import { packetsAdded, SendWindow } from "./window.js";
+} from "./kernel.ts";
+import type { TcpPath } from "./path.ts";
+import { Pings } from "./pings.ts";
+import { RetransmissionTimer } from "./retransmission-timer.ts";
+import { SendQueue } from "./send-queue.ts";
+import { EndpointTimers } from "./timers.ts";
+import type { CloseReason, HeartbeatId, Socket, SocketOwner } from "./types.ts";
+import { packetsAdded, SendWindow } from "./window.ts";
 
 /** The number of duplicate ACKs that triggers a fast retransmit (RFC 5681). */
 const DUPLICATE_ACKS = 3;

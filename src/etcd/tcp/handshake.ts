@@ -5,15 +5,15 @@
  * SYN is retransmitted with exponential backoff. When the SYN-ACK arrives, the dialling process can send, and
  * the final ACK gives the listening process its socket. A host without a listener refuses the connection.
  */
-import { assert, present } from "../../base/assert.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { HostId } from "../model.js";
-import type { Connections } from "./connections.js";
-import type { Kernel, TcpEndpoint } from "./endpoint.js";
-import type { KeepAlive } from "./keep-alive.js";
-import { ACCEPT, type Dial, EndpointState, EndpointTimer } from "./kernel.js";
-import { kernelTimerUs, type TcpPath } from "./path.js";
-import type { HeartbeatId, Listener, Socket, SocketOwner } from "./types.js";
+import { assert, present } from "../../base/assert.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { HostId } from "../model.ts";
+import type { Connections } from "./connections.ts";
+import type { Kernel, TcpEndpoint } from "./endpoint.ts";
+import type { KeepAlive } from "./keep-alive.ts";
+import { ACCEPT, type Dial, EndpointState, EndpointTimer } from "./kernel.ts";
+import { kernelTimerUs, type TcpPath } from "./path.ts";
+import type { HeartbeatId, Listener, Socket, SocketOwner } from "./types.ts";
 
 /** The initial SYN retransmission timeout, which doubles with each retry (RFC 6298). */
 const SYN_TIMEOUT_US: Micros = SECOND;

@@ -5,11 +5,11 @@
  * Probes on a healthy connection always succeed, so they are not simulated. The timer starts when something
  * goes wrong, at the point in its cycle that it would have reached.
  */
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { HostId } from "../model.js";
-import type { Kernel, TcpEndpoint } from "./endpoint.js";
-import { EndpointState, EndpointTimer } from "./kernel.js";
-import { kernelTimerUs } from "./path.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { HostId } from "../model.ts";
+import type { Kernel, TcpEndpoint } from "./endpoint.ts";
+import { EndpointState, EndpointTimer } from "./kernel.ts";
+import { kernelTimerUs } from "./path.ts";
 
 // The following constants are Go's keep-alive defaults since Go 1.23. The etcd binary that was measured for
 // this model used them.

@@ -1,6 +1,6 @@
 /** The kernel-side data of a connection: endpoint states, timers, segments and dials. */
-import type { Micros } from "../../base/units/time.js";
-import type { HeartbeatId } from "./types.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { HeartbeatId } from "./types.ts";
 
 /** The state of an endpoint in its own kernel. */
 export const EndpointState = {

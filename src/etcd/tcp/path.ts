@@ -3,12 +3,12 @@
  * also computes Linux's retransmission timeout and the granularity of its timers.
  */
 
-import { MILLISECOND, type Micros } from "../../base/units/time.js";
-import { DelaySequence } from "../../engine/delay-sequence.js";
-import type { CounterBasedStream, RandomStreams } from "../../engine/random.js";
-import { mean, quantile, sampleDelayUs, upperBound, variance } from "../../engine/variates.js";
-import type { HostId, PathModel } from "../model.js";
-import type { HeartbeatId } from "./types.js";
+import { MILLISECOND, type Micros } from "../../base/units/time.ts";
+import { DelaySequence } from "../../engine/delay-sequence.ts";
+import type { CounterBasedStream, RandomStreams } from "../../engine/random.ts";
+import { mean, quantile, sampleDelayUs, upperBound, variance } from "../../engine/variates.ts";
+import type { HostId, PathModel } from "../model.ts";
+import type { HeartbeatId } from "./types.ts";
 
 /**
  * One Linux timer tick at 250 Hz, which is common in distribution kernels. No timer is more precise than

@@ -5,10 +5,10 @@
  * retransmission timer. On a healthy connection they are therefore not sent, and their times are computed
  * when needed.
  */
-import type { Micros } from "../../base/units/time.js";
-import { EndpointTimer, PING, type Segment } from "./kernel.js";
-import type { TcpPath } from "./path.js";
-import type { EndpointTimers } from "./timers.js";
+import type { Micros } from "../../base/units/time.ts";
+import { EndpointTimer, PING, type Segment } from "./kernel.ts";
+import type { TcpPath } from "./path.ts";
+import type { EndpointTimers } from "./timers.ts";
 
 export class Pings {
   /** The size of each ping. */

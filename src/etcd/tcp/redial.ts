@@ -6,12 +6,12 @@
  * be in progress is computed from its number and continues as an ordinary dial.
  */
 
-import type { Micros } from "../../base/units/time.js";
-import type { CounterBasedStream, RandomStreams } from "../../engine/random.js";
-import type { HostId } from "../model.js";
-import type { Kernel } from "./endpoint.js";
-import type { DialRequest, DialTimes, Handshakes } from "./handshake.js";
-import type { Redialler } from "./types.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { CounterBasedStream, RandomStreams } from "../../engine/random.ts";
+import type { HostId } from "../model.ts";
+import type { Kernel } from "./endpoint.ts";
+import type { DialRequest, DialTimes, Handshakes } from "./handshake.ts";
+import type { Redialler } from "./types.ts";
 
 /** A dial that is repeated every `everyUs`, starting at `firstUs`. */
 export interface RedialRequest extends DialRequest {

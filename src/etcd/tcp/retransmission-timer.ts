@@ -2,10 +2,10 @@
  * The retransmission timer of RFC 6298, as Linux sets it in tcp_timer.c and tcp_output.c. Its exponential
  * backoff decides how long a connection stays stalled after a partition has healed.
  */
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { EndpointTimer } from "./kernel.js";
-import { kernelTimerUs, retransmissionTimeoutUs, type TcpPath } from "./path.js";
-import type { EndpointTimers } from "./timers.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { EndpointTimer } from "./kernel.ts";
+import { kernelTimerUs, retransmissionTimeoutUs, type TcpPath } from "./path.ts";
+import type { EndpointTimers } from "./timers.ts";
 
 /** The maximum interval between retransmissions (TCP_RTO_MAX). */
 const RTO_MAX_US: Micros = 120 * SECOND;

@@ -2,10 +2,10 @@
  * The unacknowledged segments of an endpoint, in order. An event for each ACK would double the cost of a
  * message, so each segment stores the time of its ACK instead, and acknowledged segments are removed lazily.
  */
-import type { Micros } from "../../base/units/time.js";
-import { type Segment, UNUSED } from "./kernel.js";
-import type { HeartbeatId } from "./types.js";
-import { packetsOf } from "./window.js";
+import type { Micros } from "../../base/units/time.ts";
+import { type Segment, UNUSED } from "./kernel.ts";
+import type { HeartbeatId } from "./types.ts";
+import { packetsOf } from "./window.ts";
 
 /** Acknowledged segments are removed from the array in batches of at least this size. */
 const DROP_BATCH = 64;

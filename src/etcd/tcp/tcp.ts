@@ -9,20 +9,20 @@
  * This file handles failures of hosts and links and applies them to the affected connections. Sending and
  * retransmission are in endpoint.ts.
  */
-import { assert, present } from "../../base/assert.js";
-import { everyPair } from "../../base/units/lists.js";
-import type { Micros } from "../../base/units/time.js";
-import type { RandomStreams } from "../../engine/random.js";
-import type { EtcdClock, EtcdHandlers } from "../events.js";
-import type { EtcdModel, HostId, PathModel } from "../model.js";
-import { Connections } from "./connections.js";
-import type { Kernel, TcpCounters, TcpEndpoint } from "./endpoint.js";
-import { Handshakes } from "./handshake.js";
-import { KeepAlive } from "./keep-alive.js";
-import { EndpointState, EndpointTimer } from "./kernel.js";
-import { TcpPath } from "./path.js";
-import { RefusedDials } from "./redial.js";
-import type { HeartbeatId, Listener, Network, Redialler, Socket, SocketOwner } from "./types.js";
+import { assert, present } from "../../base/assert.ts";
+import { everyPair } from "../../base/units/lists.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { RandomStreams } from "../../engine/random.ts";
+import type { EtcdClock, EtcdHandlers } from "../events.ts";
+import type { EtcdModel, HostId, PathModel } from "../model.ts";
+import { Connections } from "./connections.ts";
+import type { Kernel, TcpCounters, TcpEndpoint } from "./endpoint.ts";
+import { Handshakes } from "./handshake.ts";
+import { KeepAlive } from "./keep-alive.ts";
+import { EndpointState, EndpointTimer } from "./kernel.ts";
+import { TcpPath } from "./path.ts";
+import { RefusedDials } from "./redial.ts";
+import type { HeartbeatId, Listener, Network, Redialler, Socket, SocketOwner } from "./types.ts";
 
 /** A timer event identifies its endpoint and its timer by one number: endpoint id × TIMERS + timer. */
 const TIMERS = EndpointTimer.COUNT;

@@ -2,8 +2,8 @@
  * The timers of one TCP endpoint. Simulation events cannot be cancelled, so a timer gets a new generation
  * number each time it is armed. An event that carries any other number is ignored.
  */
-import type { Micros } from "../../base/units/time.js";
-import type { KernelEvents } from "./kernel.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { KernelEvents } from "./kernel.ts";
 
 /** In all methods, `timer` is one of the constants in `EndpointTimer`. */
 export class EndpointTimers {

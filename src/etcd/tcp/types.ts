@@ -1,6 +1,6 @@
 /** The TCP interface that the rest of the etcd model uses. An item is one application message. */
-import type { Micros } from "../../base/units/time.js";
-import type { HostId, PathModel } from "../model.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { HostId, PathModel } from "../model.ts";
 
 /** The reason why a connection ended, as seen by one endpoint. */
 export type CloseReason =

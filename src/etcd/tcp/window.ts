@@ -4,7 +4,7 @@
  * Slow start delays a large transfer over a long link, such as a follower's catch-up. ACKs are not simulated
  * as events, so the window grows in rounds of one round trip each instead of with every ACK.
  */
-import type { Micros } from "../../base/units/time.js";
+import type { Micros } from "../../base/units/time.ts";
 
 /** The payload of one packet: the Ethernet MTU of 1500 bytes minus the IP and TCP headers with timestamps. */
 const SEGMENT_BYTES = 1448;

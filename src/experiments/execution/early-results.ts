@@ -1,6 +1,6 @@
 /** Decides which of the results so far are passed on, so that none contradicts an earlier one that was final. */
 
-import type { ResultSoFar } from "./kind.js";
+import type { ResultSoFar } from "./kind.ts";
 
 export class EarlyResults {
   readonly #announce: (result: ResultSoFar) => void;

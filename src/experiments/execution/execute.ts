@@ -3,17 +3,17 @@
  * that an interrupted experiment can be resumed.
  */
 import { join } from "node:path";
-import { BadInput } from "../input/bad-input.js";
-import { resultsFolder } from "../input/open-scenario.js";
-import { completeReplications, holdsCompleteResults, STOPPED_FOLDER } from "../results/complete-results.js";
-import { MANIFEST_FILE, writeCollectingErrors } from "../results/csv.js";
-import { makeFolder, ResultsFolder } from "../results/results-folder.js";
-import { keepingWorkers } from "../runner/idle-workers.js";
-import { checkJournalFolder, journalHead, RUNS_FILE } from "../runner/journal-folder.js";
-import { type Journal, type RunProgress, runPlan } from "../runner/runner.js";
-import type { EndedRun, RunOutcome, Shard } from "../runner/runs.js";
-import { EarlyResults } from "./early-results.js";
-import { headDifferences, withShard } from "./head.js";
+import { BadInput } from "../input/bad-input.ts";
+import { resultsFolder } from "../input/open-scenario.ts";
+import { completeReplications, holdsCompleteResults, STOPPED_FOLDER } from "../results/complete-results.ts";
+import { MANIFEST_FILE, writeCollectingErrors } from "../results/csv.ts";
+import { makeFolder, ResultsFolder } from "../results/results-folder.ts";
+import { keepingWorkers } from "../runner/idle-workers.ts";
+import { checkJournalFolder, journalHead, RUNS_FILE } from "../runner/journal-folder.ts";
+import { type Journal, type RunProgress, runPlan } from "../runner/runner.ts";
+import type { EndedRun, RunOutcome, Shard } from "../runner/runs.ts";
+import { EarlyResults } from "./early-results.ts";
+import { headDifferences, withShard } from "./head.ts";
 import type {
   Experiment,
   ExperimentHead,
@@ -23,10 +23,10 @@ import type {
   ResultSoFar,
   RunError,
   VariantVerdict,
-} from "./kind.js";
-import { discardJournal, openJournal } from "./resume.js";
-import { chooseShardFolder, leaveShardFolder, shardFolderName } from "./shard-folders.js";
-import { finishedHead, readFinishedRuns, writeShard } from "./shards.js";
+} from "./kind.ts";
+import { discardJournal, openJournal } from "./resume.ts";
+import { chooseShardFolder, leaveShardFolder, shardFolderName } from "./shard-folders.ts";
+import { finishedHead, readFinishedRuns, writeShard } from "./shards.ts";
 
 export interface ExecuteOptions extends Omit<FollowUpOptions, "folder" | "onPending" | "onCertainFail"> {
   /**

@@ -2,8 +2,8 @@
  * Compares experiment heads, so that runs from different inputs are never mixed. A head identifies an
  * experiment by its Seatrial version, name, input file hashes and options.
  */
-import type { Shard } from "../runner/runs.js";
-import type { ExperimentHead } from "./kind.js";
+import type { Shard } from "../runner/runs.ts";
+import type { ExperimentHead } from "./kind.ts";
 
 /**
  * Returns the head with a `shard` field such as "2/8". The field is inserted before `inputs`, to keep the

@@ -1,6 +1,6 @@
 /** Runs an experiment with its challenge, but without a journal or result files. */
-import { type RunProgress, runPlan } from "../runner/runner.js";
-import type { Experiment, ExperimentEvaluation, FollowUpOptions } from "./kind.js";
+import { type RunProgress, runPlan } from "../runner/runner.ts";
+import type { Experiment, ExperimentEvaluation, FollowUpOptions } from "./kind.ts";
 
 export interface InMemoryOptions extends FollowUpOptions {
   /** Called as each run ends, and from time to time during a long run. */

@@ -5,14 +5,14 @@
  * and merge.ts.
  */
 
-import type { DisplayNames } from "../../base/display-names.js";
-import type { OpenedScenario } from "../input/open-scenario.js";
-import type { ExperimentInputs } from "../results/csv.js";
-import type { ResultsFolder } from "../results/results-folder.js";
-import type { Verdict } from "../runner/objectives.js";
-import type { RunnerOptions, RunPlan, RunProgress } from "../runner/runner.js";
-import type { EndedRun, FailedRun, RunOutcome, Shard } from "../runner/runs.js";
-import type { SimulationKind } from "../runner/task.js";
+import type { DisplayNames } from "../../base/display-names.ts";
+import type { OpenedScenario } from "../input/open-scenario.ts";
+import type { ExperimentInputs } from "../results/csv.ts";
+import type { ResultsFolder } from "../results/results-folder.ts";
+import type { Verdict } from "../runner/objectives.ts";
+import type { RunnerOptions, RunPlan, RunProgress } from "../runner/runner.ts";
+import type { EndedRun, FailedRun, RunOutcome, Shard } from "../runner/runs.ts";
+import type { SimulationKind } from "../runner/task.ts";
 
 /**
  * Identifies an experiment and its inputs. Stored runs can be resumed or merged only if their head equals the

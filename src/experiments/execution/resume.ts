@@ -1,14 +1,14 @@
 /** Opens the journal of a results folder: a new one, or that of a stopped experiment with the same inputs. */
-import { quoted } from "../../base/shell-word.js";
-import { VERSION } from "../../base/version.js";
-import { BadInput } from "../input/bad-input.js";
-import { isSystemError } from "../results/system-errors.js";
-import { FileJournal } from "../runner/journal.js";
-import { journalFolder, journalHead, removeJournal, setJournalAside } from "../runner/journal-folder.js";
-import type { RunnerOptions } from "../runner/runner.js";
-import { headDifferences, otherVersionOf } from "./head.js";
-import type { ExperimentHead } from "./kind.js";
-import { finishedHead } from "./shards.js";
+import { quoted } from "../../base/shell-word.ts";
+import { VERSION } from "../../base/version.ts";
+import { BadInput } from "../input/bad-input.ts";
+import { isSystemError } from "../results/system-errors.ts";
+import { FileJournal } from "../runner/journal.ts";
+import { journalFolder, journalHead, removeJournal, setJournalAside } from "../runner/journal-folder.ts";
+import type { RunnerOptions } from "../runner/runner.ts";
+import { headDifferences, otherVersionOf } from "./head.ts";
+import type { ExperimentHead } from "./kind.ts";
+import { finishedHead } from "./shards.ts";
 
 interface Journalling {
   readonly resume: boolean;

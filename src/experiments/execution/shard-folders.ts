@@ -4,14 +4,14 @@
  */
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { refuseToOverwrite } from "../input/files.js";
-import { MANIFEST_FILE } from "../results/csv.js";
-import { makeFolder, type ResultsFolder } from "../results/results-folder.js";
-import { isSystemError, unlessSystemError } from "../results/system-errors.js";
-import { journalHead } from "../runner/journal-folder.js";
-import { parseShard, type Shard } from "../runner/runs.js";
-import type { ExperimentHead } from "./kind.js";
-import { finishedHead } from "./shards.js";
+import { refuseToOverwrite } from "../input/files.ts";
+import { MANIFEST_FILE } from "../results/csv.ts";
+import { makeFolder, type ResultsFolder } from "../results/results-folder.ts";
+import { isSystemError, unlessSystemError } from "../results/system-errors.ts";
+import { journalHead } from "../runner/journal-folder.ts";
+import { parseShard, type Shard } from "../runner/runs.ts";
+import type { ExperimentHead } from "./kind.ts";
+import { finishedHead } from "./shards.ts";
 
 /** Holds the index of the shard that writes into the folder. Creating it exclusively settles a race between shards. */
 const MARKER_FILE = ".shard";

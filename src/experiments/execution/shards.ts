@@ -6,15 +6,15 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { reducedModel } from "../../kube/read/reduce/reduce-model.js";
-import { writeTables } from "../results/csv.js";
-import type { ResultsFolder } from "../results/results-folder.js";
-import { type RunRecord, recordOf, runOf } from "../runner/journal.js";
-import { RUNS_FILE } from "../runner/journal-folder.js";
-import { encodeRecord, readRecords } from "../runner/records.js";
-import type { EndedRun } from "../runner/runs.js";
-import { parseErrorText } from "../runner/worker-messages.js";
-import type { ExperimentHead, ExperimentKind, RunError } from "./kind.js";
+import { reducedModel } from "../../kube/read/reduce/reduce-model.ts";
+import { writeTables } from "../results/csv.ts";
+import type { ResultsFolder } from "../results/results-folder.ts";
+import { type RunRecord, recordOf, runOf } from "../runner/journal.ts";
+import { RUNS_FILE } from "../runner/journal-folder.ts";
+import { encodeRecord, readRecords } from "../runner/records.ts";
+import type { EndedRun } from "../runner/runs.ts";
+import { parseErrorText } from "../runner/worker-messages.ts";
+import type { ExperimentHead, ExperimentKind, RunError } from "./kind.ts";
 
 interface FirstRecord<Setup> {
   readonly setup: Setup;

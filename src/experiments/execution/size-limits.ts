@@ -1,9 +1,9 @@
 /** Refuses an experiment whose results could not be held in memory, before its first run starts. */
 import { getHeapStatistics } from "node:v8";
-import { sumOf } from "../../base/units/lists.js";
-import type { Model } from "../../cluster/model/model.js";
-import { seriesRows } from "../../scenario/compile/size-limits.js";
-import { BadInput } from "../input/bad-input.js";
+import { sumOf } from "../../base/units/lists.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { seriesRows } from "../../scenario/compile/size-limits.ts";
+import { BadInput } from "../input/bad-input.ts";
 
 const RUNS_MAX = 10_000_000;
 /** The least heap that a row of timeseries.csv takes, as numbers and as text. */

@@ -1,11 +1,11 @@
 /** The design of a study: its variants, and how many replications each one gets. */
 
-import type { Objective } from "../../scenario/objectives.js";
-import type { LenientPolicy } from "../../scenario/plugin-points.js";
-import { STUDY_FILE_DEFAULTS } from "../../scenario/schema/study.js";
-import { type StudyDesign, valueIndices } from "../../scenario/variants.js";
-import type { ObjectiveContext } from "../runner/objective-context.js";
-import { meanInterval, type Observation } from "../statistics/statistics.js";
+import type { Objective } from "../../scenario/objectives.ts";
+import type { LenientPolicy } from "../../scenario/plugin-points.ts";
+import { STUDY_FILE_DEFAULTS } from "../../scenario/schema/study.ts";
+import { type StudyDesign, valueIndices } from "../../scenario/variants.ts";
+import type { ObjectiveContext } from "../runner/objective-context.ts";
+import { meanInterval, type Observation } from "../statistics/statistics.ts";
 
 export interface MetricName {
   readonly metric: string;

@@ -2,11 +2,11 @@
  * Determines the warm-up period of a study's variants with MSER-5, a rule that finds where the initial
  * transient of a time series ends. It uses a few pilot runs, which are not part of the results.
  */
-import { present } from "../../base/assert.js";
-import { type OpenedStudy, unknownName } from "../input/open-study.js";
-import { type RunnerOptions, runPlan } from "../runner/runner.js";
-import { planRuns, resultsOf } from "../runner/runs.js";
-import { mser5 } from "../statistics/mser.js";
+import { present } from "../../base/assert.ts";
+import { type OpenedStudy, unknownName } from "../input/open-study.ts";
+import { type RunnerOptions, runPlan } from "../runner/runner.ts";
+import { planRuns, resultsOf } from "../runner/runs.ts";
+import { mser5 } from "../statistics/mser.ts";
 
 /** The number of pilot runs for each variant and policy. */
 const PILOT_RUNS = 5;

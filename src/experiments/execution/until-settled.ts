@@ -1,13 +1,13 @@
 /** Implements `seatrial compare --until`, which adds replications until the ranking of the policies is settled. */
-import type { ScenarioModel } from "../../cluster/model/model.js";
-import { placeholdersOf } from "../../scenario/compile/wait-subjects.js";
-import { BadInput } from "../input/bad-input.js";
-import { isRankingSettled } from "../results/rankings.js";
-import type { CompactResult } from "../runner/experiment.js";
-import type { RunPlan } from "../runner/runner.js";
-import { planRuns } from "../runner/runs.js";
-import { separateFailuresOf } from "../statistics/failure-runs.js";
-import { type MeasuredRun, summarise } from "../statistics/summary.js";
+import type { ScenarioModel } from "../../cluster/model/model.ts";
+import { placeholdersOf } from "../../scenario/compile/wait-subjects.ts";
+import { BadInput } from "../input/bad-input.ts";
+import { isRankingSettled } from "../results/rankings.ts";
+import type { CompactResult } from "../runner/experiment.ts";
+import type { RunPlan } from "../runner/runner.ts";
+import { planRuns } from "../runner/runs.ts";
+import { separateFailuresOf } from "../statistics/failure-runs.ts";
+import { type MeasuredRun, summarise } from "../statistics/summary.ts";
 
 /** With fewer runs, a variance that is low by chance would often stop the comparison too early. */
 const REPLICATIONS_MIN = 10;

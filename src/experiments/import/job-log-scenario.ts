@@ -1,7 +1,7 @@
 /** Writes the scenario that replays the jobs of a supercomputer's log. */
-import { formatDuration, SECOND } from "../../base/units/time.js";
-import type { JobLogOptions, LogMachine } from "./job-log.js";
-import { DEFAULT_MACHINE, TASKS_FILE } from "./task-table.js";
+import { formatDuration, SECOND } from "../../base/units/time.ts";
+import type { JobLogOptions, LogMachine } from "./job-log.ts";
+import { DEFAULT_MACHINE, TASKS_FILE } from "./task-table.ts";
 
 /** What the scenario of any trace needs. */
 export interface ScenarioFrame {

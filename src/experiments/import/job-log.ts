@@ -5,9 +5,9 @@
  * that it can use any free ones, and the shape of the nodes does not change when it starts. On a single node, one large
  * pod has the same effect and is simulated faster.
  */
-import { counted } from "../../base/text-table.js";
-import type { LoggedMachine, TraceTask } from "../../kube/traces/format.js";
-import { DEFAULT_MACHINE } from "./task-table.js";
+import { counted } from "../../base/text-table.ts";
+import type { LoggedMachine, TraceTask } from "../../kube/traces/format.ts";
+import { DEFAULT_MACHINE } from "./task-table.ts";
 
 export interface JobLogOptions {
   /** The CPU of a node in millicores, and its memory in MiB. */

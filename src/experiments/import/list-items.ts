@@ -3,7 +3,7 @@
  * are more text than one JavaScript string can hold. kubectl indents each item by eight spaces, and a JSON
  * string cannot span lines, so the indentation shows where an item begins and ends.
  */
-import { BadInput } from "../input/bad-input.js";
+import { BadInput } from "../input/bad-input.ts";
 
 const ITEM_START = "        {";
 const ITEM_END = /^ {8}\},?$/;

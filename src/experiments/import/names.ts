@@ -1,7 +1,7 @@
 /** Names for generated scenarios, derived from paths. */
 
 import { basename, resolve } from "node:path";
-import { named, scenarioName } from "../../scenario/init/name.js";
+import { named, scenarioName } from "../../scenario/init/name.ts";
 
 /** A scenario name made of the last part of a path. */
 export function nameOfPath(path: string): string {

@@ -1,16 +1,16 @@
 /** Converts Alibaba's openb GPU trace to a scenario that compares placement policies. */
 
 import { basename } from "node:path";
-import { formatDuration, MILLISECOND, MINUTE, type Micros, SECOND } from "../../base/units/time.js";
-import { GPU_MILLI, GPU_MILLI_PER_GPU } from "../../kube/api/well-known.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import { Problems } from "../../kube/read/problems.js";
-import { expectedArrivals, readOpenbNodes, readOpenbPods } from "../../kube/traces/openb.js";
-import { stopOnErrors, type Warn } from "../input/bad-input.js";
-import { userFiles } from "../input/files.js";
-import { nameOfPath } from "./names.js";
-import { decompressedText } from "./streams.js";
-import { type ImportedScenario, type ImportTarget, writeScenario } from "./write-scenario.js";
+import { formatDuration, MILLISECOND, MINUTE, type Micros, SECOND } from "../../base/units/time.ts";
+import { GPU_MILLI, GPU_MILLI_PER_GPU } from "../../kube/api/well-known.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { expectedArrivals, readOpenbNodes, readOpenbPods } from "../../kube/traces/openb.ts";
+import { stopOnErrors, type Warn } from "../input/bad-input.ts";
+import { userFiles } from "../input/files.ts";
+import { nameOfPath } from "./names.ts";
+import { decompressedText } from "./streams.ts";
+import { type ImportedScenario, type ImportTarget, writeScenario } from "./write-scenario.ts";
 
 export interface OpenbImportOptions extends ImportTarget {
   /** The file with the node list. */

@@ -1,18 +1,18 @@
 /** Converts the output of `kubectl get -o yaml` to manifests and a scenario. */
 
 import { basename } from "node:path";
-import { formatDuration, type Micros } from "../../base/units/time.js";
-import { Problems } from "../../kube/read/problems.js";
-import { readSnapshotFiles, unlabelledNodeCount } from "../../kube/read/snapshot.js";
-import { type ClusterFacts, warmUpFor } from "../../scenario/init/facts.js";
-import type { Contribution } from "../../scenario/init/part.js";
-import { MANIFESTS_FOLDER, snapshotFiles } from "../../scenario/init/snapshot.js";
-import { CLUSTER_PARTS, SCENARIO_FILE, starterScenario } from "../../scenario/init/starter.js";
-import { QUESTION, scenarioText } from "../../scenario/init/text.js";
-import { stopOrWarn, type Warn } from "../input/bad-input.js";
-import { userFiles } from "../input/files.js";
-import { nameOfPath } from "./names.js";
-import { type ImportedScenario, type ImportTarget, writeScenario } from "./write-scenario.js";
+import { formatDuration, type Micros } from "../../base/units/time.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { readSnapshotFiles, unlabelledNodeCount } from "../../kube/read/snapshot.ts";
+import { type ClusterFacts, warmUpFor } from "../../scenario/init/facts.ts";
+import type { Contribution } from "../../scenario/init/part.ts";
+import { MANIFESTS_FOLDER, snapshotFiles } from "../../scenario/init/snapshot.ts";
+import { CLUSTER_PARTS, SCENARIO_FILE, starterScenario } from "../../scenario/init/starter.ts";
+import { QUESTION, scenarioText } from "../../scenario/init/text.ts";
+import { stopOrWarn, type Warn } from "../input/bad-input.ts";
+import { userFiles } from "../input/files.ts";
+import { nameOfPath } from "./names.ts";
+import { type ImportedScenario, type ImportTarget, writeScenario } from "./write-scenario.ts";
 
 export interface SnapshotImportOptions extends ImportTarget {
   /** Set to false to drop the pods that controllers own, so that a run schedules them anew. */

@@ -3,9 +3,9 @@
 import { createReadStream, readFileSync } from "node:fs";
 import { Readable } from "node:stream";
 import { createGunzip, gunzipSync } from "node:zlib";
-import { FILE_BYTES_MAX } from "../../base/file-limit.js";
-import { decodeText } from "../../base/units/text.js";
-import { tooLarge } from "../input/bad-input.js";
+import { FILE_BYTES_MAX } from "../../base/file-limit.ts";
+import { decodeText } from "../../base/units/text.ts";
+import { tooLarge } from "../input/bad-input.ts";
 
 /**
  * The size of a read or write chunk, in bytes. Chunks this small are short-lived, so the garbage collector

@@ -4,12 +4,12 @@
  * resources are reduced to the fields that are simulated.
  */
 import { closeSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { reducedCustomResource } from "../../kube/read/reduce/reduce.js";
-import { type ApiResource, modelledResources } from "../../kube/read/resources.js";
-import { BadInput } from "../input/bad-input.js";
-import { refuseToOverwrite } from "../input/files.js";
-import { openPartial, partialPath } from "../results/write-together.js";
-import { ListItems } from "./list-items.js";
+import { reducedCustomResource } from "../../kube/read/reduce/reduce.ts";
+import { type ApiResource, modelledResources } from "../../kube/read/resources.ts";
+import { BadInput } from "../input/bad-input.ts";
+import { refuseToOverwrite } from "../input/files.ts";
+import { openPartial, partialPath } from "../results/write-together.ts";
+import { ListItems } from "./list-items.ts";
 
 /** Runs kubectl, and passes each line of its standard output to `onLine`. */
 export type Kubectl = (

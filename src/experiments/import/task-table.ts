@@ -2,11 +2,11 @@
 
 import { closeSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { Machine, TraceTask } from "../../kube/traces/format.js";
-import { JOBS_HEADER, TASKS_HEADER, taskLine } from "../../kube/traces/tasks.js";
-import { openPartial, partialPath } from "../results/write-together.js";
-import { CHUNK_LENGTH } from "./streams.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { Machine, TraceTask } from "../../kube/traces/format.ts";
+import { JOBS_HEADER, TASKS_HEADER, taskLine } from "../../kube/traces/tasks.ts";
+import { openPartial, partialPath } from "../results/write-together.ts";
+import { CHUNK_LENGTH } from "./streams.ts";
 
 export const TASKS_FILE = "tasks.csv";
 

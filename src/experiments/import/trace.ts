@@ -1,30 +1,30 @@
 /** Converts a published trace of any size to a table of tasks and a scenario that replays it, in constant memory. */
 import { existsSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
-import { counted } from "../../base/text-table.js";
-import { decodeText } from "../../base/units/text.js";
-import { formatDuration, SECOND } from "../../base/units/time.js";
-import { listText } from "../../base/words.js";
-import { expandPaths } from "../../kube/read/files.js";
-import { formatProblem, Problems } from "../../kube/read/problems.js";
-import { workbookError } from "../../kube/read/workbooks.js";
+import { counted } from "../../base/text-table.ts";
+import { decodeText } from "../../base/units/text.ts";
+import { formatDuration, SECOND } from "../../base/units/time.ts";
+import { listText } from "../../base/words.ts";
+import { expandPaths } from "../../kube/read/files.ts";
+import { formatProblem, Problems } from "../../kube/read/problems.ts";
+import { workbookError } from "../../kube/read/workbooks.ts";
 import {
   type Machine,
   RowProblems,
   type TableReader,
   type TraceContext,
   type TraceFormat,
-} from "../../kube/traces/format.js";
-import { LineFeeder } from "../../kube/traces/lines.js";
-import { BadInput, stopOnErrors, type Warn } from "../input/bad-input.js";
-import { refuseToOverwrite, userFiles, writeFiles } from "../input/files.js";
-import { JobLog, type JobLogOptions } from "./job-log.js";
-import { jobLogScenario, type ScenarioFrame } from "./job-log-scenario.js";
-import { nameOfPath } from "./names.js";
-import { decompressedChunks } from "./streams.js";
-import { untarred } from "./tar.js";
-import { DEFAULT_MACHINE, TASKS_FILE, type TaskSelection, TaskTable } from "./task-table.js";
-import type { ImportTarget } from "./write-scenario.js";
+} from "../../kube/traces/format.ts";
+import { LineFeeder } from "../../kube/traces/lines.ts";
+import { BadInput, stopOnErrors, type Warn } from "../input/bad-input.ts";
+import { refuseToOverwrite, userFiles, writeFiles } from "../input/files.ts";
+import { JobLog, type JobLogOptions } from "./job-log.ts";
+import { jobLogScenario, type ScenarioFrame } from "./job-log-scenario.ts";
+import { nameOfPath } from "./names.ts";
+import { decompressedChunks } from "./streams.ts";
+import { untarred } from "./tar.ts";
+import { DEFAULT_MACHINE, TASKS_FILE, type TaskSelection, TaskTable } from "./task-table.ts";
+import type { ImportTarget } from "./write-scenario.ts";
 
 /** The options of a trace import. They are named after the flags of `seatrial import FORMAT`. */
 export interface TraceImportOptions extends ImportTarget, TaskSelection, JobLogOptions {

@@ -1,9 +1,9 @@
 /** Validates a generated scenario and writes its folder. */
 
-import { NO_FILES, type TextFile, withTexts } from "../../kube/read/texts.js";
-import { loadScenario } from "../../scenario/compile/compile.js";
-import { stopOrWarn, type Warn } from "../input/bad-input.js";
-import { writeFiles } from "../input/files.js";
+import { NO_FILES, type TextFile, withTexts } from "../../kube/read/texts.ts";
+import { loadScenario } from "../../scenario/compile/compile.ts";
+import { stopOrWarn, type Warn } from "../input/bad-input.ts";
+import { writeFiles } from "../input/files.ts";
 
 export interface ImportTarget {
   /** The scenario's folder. */

@@ -1,9 +1,9 @@
 /** How the library reports invalid input. */
 
-import { FILE_LIMIT } from "../../base/file-limit.js";
-import type { InputMessage, Problem } from "../../base/problem.js";
-import { closestOf } from "../../base/spelling.js";
-import { formatProblem, type Problems } from "../../kube/read/problems.js";
+import { FILE_LIMIT } from "../../base/file-limit.ts";
+import type { InputMessage, Problem } from "../../base/problem.ts";
+import { closestOf } from "../../base/spelling.ts";
+import { formatProblem, type Problems } from "../../kube/read/problems.ts";
 
 /** Validation errors, possibly with warnings among them. The command line prints them and exits with code 2. */
 export class BadInput extends Error {

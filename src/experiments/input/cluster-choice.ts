@@ -1,7 +1,7 @@
 /** Applies `--cluster`, with which a command that answers for one cluster is told which. */
-import { type ClusterModel, clustersOf } from "../../cluster/model/clusters.js";
-import type { Model } from "../../cluster/model/model.js";
-import { BadInput, unknownName } from "./bad-input.js";
+import { type ClusterModel, clustersOf } from "../../cluster/model/clusters.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { BadInput, unknownName } from "./bad-input.ts";
 
 /** The name may be left out only if the scenario has one cluster. */
 export function chosenCluster(model: Model, name: string | undefined): ClusterModel {

@@ -1,12 +1,12 @@
 /** A challenge, a witness and a margin are all the user's scenario with some other fields. */
-import { present } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import { Problems } from "../../kube/read/problems.js";
-import { withDerivedScenario } from "../../scenario/scenario.js";
-import type { Scenario, ScenarioFields } from "../../scenario/schema/scenario.js";
-import { stopOnErrors } from "./bad-input.js";
-import { compileOpened, type OpenedScenario, type ValidatedScenario } from "./open-scenario.js";
-import type { ExperimentInputOptions } from "./options.js";
+import { present } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { withDerivedScenario } from "../../scenario/scenario.ts";
+import type { Scenario, ScenarioFields } from "../../scenario/schema/scenario.ts";
+import { stopOnErrors } from "./bad-input.ts";
+import { compileOpened, type OpenedScenario, type ValidatedScenario } from "./open-scenario.ts";
+import type { ExperimentInputOptions } from "./options.ts";
 
 /** One version of the files, ready to run. */
 export type Version = Pick<ValidatedScenario, "compiled" | "objectives">;

@@ -1,9 +1,9 @@
 /** Warns about what `--each-failure` changes in a scenario's own failures and horizon. */
 
-import type { Problem } from "../../base/problem.js";
-import { durationText } from "../../base/units/duration-text.js";
-import type { Micros } from "../../base/units/time.js";
-import { listText } from "../../base/words.js";
+import type { Problem } from "../../base/problem.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { listText } from "../../base/words.ts";
 
 export interface EachFailureChanges {
   /** The names of the failures with fixed times that no standard failure repeats. */

@@ -1,12 +1,12 @@
 /** Determines the kind of a file from the `apiVersion` and `kind` of its first document. */
 
-import { commandLine } from "../../base/command-line.js";
-import { closestOf } from "../../base/spelling.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import { Problems } from "../../kube/read/problems.js";
-import { readYaml } from "../../kube/read/yaml-reader.js";
-import { SCENARIO_API_GROUP } from "../../scenario/api-version.js";
-import { BadInput } from "./bad-input.js";
+import { commandLine } from "../../base/command-line.ts";
+import { closestOf } from "../../base/spelling.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { readYaml } from "../../kube/read/yaml-reader.ts";
+import { SCENARIO_API_GROUP } from "../../scenario/api-version.ts";
+import { BadInput } from "./bad-input.ts";
 
 export type FileKind =
   "Scenario" | "Study" | "EtcdStudy" | "Check" | "KubeSchedulerConfiguration" | "manifests";

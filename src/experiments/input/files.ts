@@ -2,9 +2,9 @@
 
 import { lstatSync, readFileSync } from "node:fs";
 import { isAbsolute, join, relative, resolve } from "node:path";
-import { asUtf8, decodeText } from "../../base/units/text.js";
-import { DEFAULT_KUBERNETES_VERSION } from "../../kube/api/version.js";
-import type { Renderings } from "../../kube/read/file-source.js";
+import { asUtf8, decodeText } from "../../base/units/text.ts";
+import { DEFAULT_KUBERNETES_VERSION } from "../../kube/api/version.ts";
+import type { Renderings } from "../../kube/read/file-source.ts";
 import {
   attempt,
   bytesWithinLimit,
@@ -13,16 +13,16 @@ import {
   fileSource,
   realPathOf,
   withSlashes,
-} from "../../kube/read/files.js";
-import { isStreamed } from "../../kube/read/json-documents.js";
-import { chunksOfText, type TextFile } from "../../kube/read/texts.js";
-import { decompressedText } from "../import/streams.js";
-import { isSystemError, unlessSystemError } from "../results/system-errors.js";
-import { writeTogether } from "../results/write-together.js";
-import { BadInput, tooLarge } from "./bad-input.js";
-import { SHIPPED_FOLDER } from "./shipped.js";
+} from "../../kube/read/files.ts";
+import { isStreamed } from "../../kube/read/json-documents.ts";
+import { chunksOfText, type TextFile } from "../../kube/read/texts.ts";
+import { decompressedText } from "../import/streams.ts";
+import { isSystemError, unlessSystemError } from "../results/system-errors.ts";
+import { writeTogether } from "../results/write-together.ts";
+import { BadInput, tooLarge } from "./bad-input.ts";
+import { SHIPPED_FOLDER } from "./shipped.ts";
 
-export { recorded, type TextFile, withTexts } from "../../kube/read/texts.js";
+export { recorded, type TextFile, withTexts } from "../../kube/read/texts.ts";
 
 const STDIN = "-";
 

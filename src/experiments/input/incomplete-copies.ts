@@ -8,14 +8,14 @@
  * For example, kubeadm's ConfigMap says that every kubelet uses the API server of one node. A copy lacks that text, and its
  * kubelets would use any API server.
  */
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import { Problems } from "../../kube/read/problems.js";
-import { reducedModel } from "../../kube/read/reduce/reduce-model.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { SCENARIO_API_VERSION } from "../../scenario/api-version.js";
-import type { Scenario, ScenarioSpec } from "../../scenario/schema/scenario.js";
-import type { PortableScenario } from "../results/portable-scenario.js";
-import { compileOpened, type OpenedScenario } from "./open-scenario.js";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { reducedModel } from "../../kube/read/reduce/reduce-model.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { SCENARIO_API_VERSION } from "../../scenario/api-version.ts";
+import type { Scenario, ScenarioSpec } from "../../scenario/schema/scenario.ts";
+import type { PortableScenario } from "../results/portable-scenario.ts";
+import { compileOpened, type OpenedScenario } from "./open-scenario.ts";
 
 export const MISSING_SOURCE = placeholderObject("MissingSource", "remote-chart-or-base");
 export const MISSING_SETTINGS = placeholderObject("MissingSettings", "variables-or-files");

@@ -1,17 +1,17 @@
 /** Reads an EtcdStudy and applies a command's options to it. */
 
-import type { Problem } from "../../base/problem.js";
-import { closestOf } from "../../base/spelling.js";
-import { formatDuration } from "../../base/units/time.js";
-import type { EtcdStudyModel } from "../../etcd/standalone/model.js";
-import { loadEtcdStudy } from "../../scenario/etcd-study/etcd-study.js";
-import type { Objective } from "../../scenario/objectives.js";
-import { BadInput, stopOnErrors } from "./bad-input.js";
-import { refuseOtherKind } from "./file-kind.js";
-import { recorded, userFiles } from "./files.js";
-import type { ExperimentInputOptions } from "./options.js";
-import { inputsOfEtcdStudy } from "./provenance.js";
-import { scenarioFile } from "./shipped.js";
+import type { Problem } from "../../base/problem.ts";
+import { closestOf } from "../../base/spelling.ts";
+import { formatDuration } from "../../base/units/time.ts";
+import type { EtcdStudyModel } from "../../etcd/standalone/model.ts";
+import { loadEtcdStudy } from "../../scenario/etcd-study/etcd-study.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import { BadInput, stopOnErrors } from "./bad-input.ts";
+import { refuseOtherKind } from "./file-kind.ts";
+import { recorded, userFiles } from "./files.ts";
+import type { ExperimentInputOptions } from "./options.ts";
+import { inputsOfEtcdStudy } from "./provenance.ts";
+import { scenarioFile } from "./shipped.ts";
 
 export interface EtcdStudyOptions
   extends Pick<ExperimentInputOptions, "seed" | "replications" | "replication" | "horizon"> {

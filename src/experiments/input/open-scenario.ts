@@ -3,31 +3,31 @@
  * runs.
  */
 
-import { commandLine } from "../../base/command-line.js";
-import type { Problem } from "../../base/problem.js";
-import { closestKnown, knownName, withShownNames } from "../../base/typed-names.js";
-import { formatDuration } from "../../base/units/time.js";
-import type { Model, ScenarioModel } from "../../cluster/model/model.js";
-import type { FileSource } from "../../kube/read/files.js";
-import { Problems } from "../../kube/read/problems.js";
+import { commandLine } from "../../base/command-line.ts";
+import type { Problem } from "../../base/problem.ts";
+import { closestKnown, knownName, withShownNames } from "../../base/typed-names.ts";
+import { formatDuration } from "../../base/units/time.ts";
+import type { Model, ScenarioModel } from "../../cluster/model/model.ts";
+import type { FileSource } from "../../kube/read/files.ts";
+import { Problems } from "../../kube/read/problems.ts";
 import {
   type CompiledScenario,
   type CompileOverrides,
   compile,
   loadScenario,
-} from "../../scenario/compile/compile.js";
-import { displayNamesOf } from "../../scenario/compile/display-names.js";
-import type { NodePoolCount } from "../../scenario/compile/topology.js";
-import { questionOf } from "../../scenario/question.js";
-import { parseScenario, type ScenarioFile } from "../../scenario/scenario.js";
-import { BadInput, stopOnErrors } from "./bad-input.js";
-import { refuseOtherKind } from "./file-kind.js";
-import { recorded, userFiles } from "./files.js";
-import type { ScenarioOptions } from "./options.js";
-import { type ChosenPolicy, checkPolicyFiles, choosePolicies, policyNames } from "./policy-choice.js";
-import { checkPrimary, withPrimary } from "./primary.js";
-import { withRenderedSources } from "./render-sources.js";
-import { scenarioFile } from "./shipped.js";
+} from "../../scenario/compile/compile.ts";
+import { displayNamesOf } from "../../scenario/compile/display-names.ts";
+import type { NodePoolCount } from "../../scenario/compile/topology.ts";
+import { questionOf } from "../../scenario/question.ts";
+import { parseScenario, type ScenarioFile } from "../../scenario/scenario.ts";
+import { BadInput, stopOnErrors } from "./bad-input.ts";
+import { refuseOtherKind } from "./file-kind.ts";
+import { recorded, userFiles } from "./files.ts";
+import type { ScenarioOptions } from "./options.ts";
+import { type ChosenPolicy, checkPolicyFiles, choosePolicies, policyNames } from "./policy-choice.ts";
+import { checkPrimary, withPrimary } from "./primary.ts";
+import { withRenderedSources } from "./render-sources.ts";
+import { scenarioFile } from "./shipped.ts";
 
 /** A scenario that was opened with a command's options. */
 export interface OpenedScenario<Options extends ScenarioOptions = ScenarioOptions> {

@@ -1,10 +1,10 @@
 /** Settings that replace those of an input file. The names are those of the command-line flags. */
 
-import type { FailureClass } from "../../base/failures/failure-selectors.js";
-import type { MetricRef } from "../../base/metrics/ranking.js";
-import type { Micros } from "../../base/units/time.js";
-import type { KubernetesVersion } from "../../kube/api/version.js";
-import type { NodePoolCount } from "../../scenario/compile/topology.js";
+import type { FailureClass } from "../../base/failures/failure-selectors.ts";
+import type { MetricRef } from "../../base/metrics/ranking.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { KubernetesVersion } from "../../kube/api/version.ts";
+import type { NodePoolCount } from "../../scenario/compile/topology.ts";
 
 export interface ScenarioOptions {
   /** Fails instead of warning if the manifests have something that is not simulated. */

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { unlessSystemError } from "../results/system-errors.js";
+import { unlessSystemError } from "../results/system-errors.ts";
 
 export function recordOfCopy(
   path: string,

@@ -3,19 +3,19 @@
  * configuration.
  */
 import { basename, dirname, extname, isAbsolute, relative } from "node:path";
-import { closestOf } from "../../base/spelling.js";
-import type { PolicyModel, ScenarioModel } from "../../cluster/model/model.js";
-import type { FileSource } from "../../kube/read/files.js";
-import type { Problems } from "../../kube/read/problems.js";
-import type { PluginFactory } from "../../policies/framework/plugin.js";
-import { loadPolicy, PolicyFileError } from "../../policies/load.js";
-import { argProblems } from "../../policies/policy-args.js";
-import { POLICY_EXTENSIONS } from "../../policies/policy-files.js";
-import { POLICY_REGISTRY, registryWith } from "../../policies/registry.js";
-import { DEFAULT_POLICY } from "../../scenario/compile/policies.js";
-import type { ScenarioFile } from "../../scenario/scenario.js";
-import type { PolicyInput } from "../../scenario/schema/scenario.js";
-import { addProblem } from "../../scenario/shape.js";
+import { closestOf } from "../../base/spelling.ts";
+import type { PolicyModel, ScenarioModel } from "../../cluster/model/model.ts";
+import type { FileSource } from "../../kube/read/files.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import type { PluginFactory } from "../../policies/framework/plugin.ts";
+import { loadPolicy, PolicyFileError } from "../../policies/load.ts";
+import { argProblems } from "../../policies/policy-args.ts";
+import { POLICY_EXTENSIONS } from "../../policies/policy-files.ts";
+import { POLICY_REGISTRY, registryWith } from "../../policies/registry.ts";
+import { DEFAULT_POLICY } from "../../scenario/compile/policies.ts";
+import type { ScenarioFile } from "../../scenario/scenario.ts";
+import type { PolicyInput } from "../../scenario/schema/scenario.ts";
+import { addProblem } from "../../scenario/shape.ts";
 
 export interface ChosenPolicy {
   readonly name: string;

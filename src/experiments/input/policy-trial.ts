@@ -4,16 +4,16 @@
  * It uses a separate import of the policy file, whose state therefore reaches no run.
  */
 import { resolve } from "node:path";
-import { PolicyRunError } from "../../base/policy-run-error.js";
-import type { Model, PolicyModel, ScenarioModel } from "../../cluster/model/model.js";
-import { modelForRun, streamsForRun } from "../../cluster/under-policy.js";
-import type { FileSource } from "../../kube/read/files.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { withTexts } from "../../kube/read/texts.js";
-import { InvalidScoreError } from "../../policies/framework/score-runner.js";
-import { loadPolicy } from "../../policies/load.js";
-import { registryWith } from "../../policies/registry.js";
-import { loadScenario } from "../../scenario/compile/compile.js";
+import { PolicyRunError } from "../../base/policy-run-error.ts";
+import type { Model, PolicyModel, ScenarioModel } from "../../cluster/model/model.ts";
+import { modelForRun, streamsForRun } from "../../cluster/under-policy.ts";
+import type { FileSource } from "../../kube/read/files.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { withTexts } from "../../kube/read/texts.ts";
+import { InvalidScoreError } from "../../policies/framework/score-runner.ts";
+import { loadPolicy } from "../../policies/load.ts";
+import { registryWith } from "../../policies/registry.ts";
+import { loadScenario } from "../../scenario/compile/compile.ts";
 
 /** One pod is not enough, because many scores are whole numbers while all nodes are empty. */
 const PLACEMENTS = 5;
@@ -83,7 +83,7 @@ async function firstError(
     return plugin;
   };
   const registry = registryWith([{ ...factory, create }]);
-  const { Cluster } = await import("../../cluster/cluster.js");
+  const { Cluster } = await import("../../cluster/cluster.ts");
   try {
     const options = { stepsMax: STEPS_MAX, audit: false };
     const cluster = new Cluster(

@@ -1,11 +1,11 @@
 /** Reads the price list that a command names. */
-import type { Problem } from "../../base/problem.js";
-import type { PriceList } from "../../kube/machines/prices.js";
-import { readPrices } from "../../kube/read/prices.js";
-import { formatProblem, Problems } from "../../kube/read/problems.js";
-import { type EncodingOption, readTableContent } from "../../kube/read/table-file.js";
-import { BadInput, stopOnErrors, type Warn } from "./bad-input.js";
-import { userFiles } from "./files.js";
+import type { Problem } from "../../base/problem.ts";
+import type { PriceList } from "../../kube/machines/prices.ts";
+import { readPrices } from "../../kube/read/prices.ts";
+import { formatProblem, Problems } from "../../kube/read/problems.ts";
+import { type EncodingOption, readTableContent } from "../../kube/read/table-file.ts";
+import { BadInput, stopOnErrors, type Warn } from "./bad-input.ts";
+import { userFiles } from "./files.ts";
 
 /** Throws {@link BadInput} with all errors in the file. */
 export function readPriceFile(

@@ -1,16 +1,16 @@
 /** Applies `--primary` to a scenario, and checks it as early as each mistake can be known. */
 
-import { METRICS } from "../../base/metrics/metric-table.js";
-import type { MetricRef } from "../../base/metrics/ranking.js";
-import type { Problem } from "../../base/problem.js";
-import { closestOf } from "../../base/spelling.js";
-import { listText } from "../../base/words.js";
-import type { ScenarioModel } from "../../cluster/model/model.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { unknownSubject } from "../../scenario/compile/checks.js";
-import { checkMetricName } from "../../scenario/objectives.js";
-import type { ScenarioFile } from "../../scenario/scenario.js";
-import { BadInput } from "./bad-input.js";
+import { METRICS } from "../../base/metrics/metric-table.ts";
+import type { MetricRef } from "../../base/metrics/ranking.ts";
+import type { Problem } from "../../base/problem.ts";
+import { closestOf } from "../../base/spelling.ts";
+import { listText } from "../../base/words.ts";
+import type { ScenarioModel } from "../../cluster/model/model.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { unknownSubject } from "../../scenario/compile/checks.ts";
+import { checkMetricName } from "../../scenario/objectives.ts";
+import type { ScenarioFile } from "../../scenario/scenario.ts";
+import { BadInput } from "./bad-input.ts";
 
 type Scenario = ScenarioFile["scenario"];
 

@@ -6,21 +6,21 @@
 import { createHash } from "node:crypto";
 import { statSync } from "node:fs";
 import { dirname, isAbsolute, relative } from "node:path";
-import { commandLine } from "../../base/command-line.js";
-import { quoted } from "../../base/shell-word.js";
-import { formatDuration } from "../../base/units/time.js";
-import type { PolicyModel, ScenarioModel } from "../../cluster/model/model.js";
-import type { Rendering } from "../../kube/read/file-source.js";
-import { candidatePaths, chunksOf, type FileSource } from "../../kube/read/files.js";
-import type { ProfileSpec } from "../../policies/framework/profile-spec.js";
-import type { NodePoolCount } from "../../scenario/compile/topology.js";
-import { reducedCopy } from "../../scenario/init/piped.js";
-import { renderingOf, sourceEntries } from "../../scenario/rendered-sources.js";
-import type { ExperimentInputs } from "../results/csv.js";
-import type { recorded } from "./files.js";
-import type { OpenedScenario } from "./open-scenario.js";
-import type { ExperimentInputOptions } from "./options.js";
-import { originalHash } from "./original-hashes.js";
+import { commandLine } from "../../base/command-line.ts";
+import { quoted } from "../../base/shell-word.ts";
+import { formatDuration } from "../../base/units/time.ts";
+import type { PolicyModel, ScenarioModel } from "../../cluster/model/model.ts";
+import type { Rendering } from "../../kube/read/file-source.ts";
+import { candidatePaths, chunksOf, type FileSource } from "../../kube/read/files.ts";
+import type { ProfileSpec } from "../../policies/framework/profile-spec.ts";
+import type { NodePoolCount } from "../../scenario/compile/topology.ts";
+import { reducedCopy } from "../../scenario/init/piped.ts";
+import { renderingOf, sourceEntries } from "../../scenario/rendered-sources.ts";
+import type { ExperimentInputs } from "../results/csv.ts";
+import type { recorded } from "./files.ts";
+import type { OpenedScenario } from "./open-scenario.ts";
+import type { ExperimentInputOptions } from "./options.ts";
+import { originalHash } from "./original-hashes.ts";
 
 export type RunSelection = Pick<ExperimentInputOptions, "replication" | "events" | "nodes" | "until">;
 

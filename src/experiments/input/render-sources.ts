@@ -1,10 +1,10 @@
 /** Renders the charts and overlays of a scenario before it is compiled. */
 
-import type { FileSource, Rendering } from "../../kube/read/file-source.js";
-import { versionOf } from "../../scenario/compile/version.js";
-import { renderingKey, sourceEntries } from "../../scenario/rendered-sources.js";
-import type { ScenarioFile } from "../../scenario/scenario.js";
-import type { ScenarioOptions } from "./options.js";
+import type { FileSource, Rendering } from "../../kube/read/file-source.ts";
+import { versionOf } from "../../scenario/compile/version.ts";
+import { renderingKey, sourceEntries } from "../../scenario/rendered-sources.ts";
+import type { ScenarioFile } from "../../scenario/scenario.ts";
+import type { ScenarioOptions } from "./options.ts";
 
 type RenderOptions = Pick<ScenarioOptions, "kubernetesVersion">;
 
@@ -23,7 +23,7 @@ export async function withRenderedSources(
   const byKey = from.renderings?.byKey ?? new Map<string, Rendering>();
   for (const { entry, path } of entries) {
     const key = renderingKey(entry, file, kubernetesVersion);
-    const { renderScenarioSource } = await import("../../repository/scenario-sources.js");
+    const { renderScenarioSource } = await import("../../repository/scenario-sources.ts");
     const rendering =
       byKey.get(key) ??
       (await renderScenarioSource(entry, { document, path }, from.unrecorded ?? from, kubernetesVersion));

@@ -1,35 +1,35 @@
 /** Turns a scenario that a plan simulated into a file of its results folder, which `seatrial run` accepts. */
 
-import type { TopologyTerms } from "../../base/topology-terms.js";
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import { formatDuration } from "../../base/units/time.js";
-import { readDocuments } from "../../kube/read/json-documents.js";
-import { Problems } from "../../kube/read/problems.js";
-import { generatedDocument } from "../../kube/read/yaml-document.js";
-import { hasOwnObjects } from "../../scenario/compile/cluster-specs.js";
-import { withExplicitLoad } from "../../scenario/compile/compile.js";
-import { DEFAULT_POLICY } from "../../scenario/compile/policies.js";
-import { type InferredCall, inferCalls } from "../../scenario/evidence/infer-calls.js";
-import { waitsIn } from "../../scenario/evidence/init-waits.js";
-import { type InitWait, withNamedServices } from "../../scenario/evidence/named-services.js";
-import { serviceGraph } from "../../scenario/evidence/service-graph.js";
-import { objectivesWithoutReplacedNames } from "../../scenario/failure-classes.js";
-import { rulesForReducedCopy } from "../../scenario/init/derived-rules.js";
-import { type ClusterFacts, clusterFacts } from "../../scenario/init/facts.js";
-import { reducedManifests } from "../../scenario/init/piped.js";
-import { mapPaths, pathBeside, relativePath } from "../../scenario/paths.js";
-import type { WrittenSource } from "../../scenario/schema/check-sources.js";
+import type { TopologyTerms } from "../../base/topology-terms.ts";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import { formatDuration } from "../../base/units/time.ts";
+import { readDocuments } from "../../kube/read/json-documents.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { generatedDocument } from "../../kube/read/yaml-document.ts";
+import { hasOwnObjects } from "../../scenario/compile/cluster-specs.ts";
+import { withExplicitLoad } from "../../scenario/compile/compile.ts";
+import { DEFAULT_POLICY } from "../../scenario/compile/policies.ts";
+import { type InferredCall, inferCalls } from "../../scenario/evidence/infer-calls.ts";
+import { waitsIn } from "../../scenario/evidence/init-waits.ts";
+import { type InitWait, withNamedServices } from "../../scenario/evidence/named-services.ts";
+import { serviceGraph } from "../../scenario/evidence/service-graph.ts";
+import { objectivesWithoutReplacedNames } from "../../scenario/failure-classes.ts";
+import { rulesForReducedCopy } from "../../scenario/init/derived-rules.ts";
+import { type ClusterFacts, clusterFacts } from "../../scenario/init/facts.ts";
+import { reducedManifests } from "../../scenario/init/piped.ts";
+import { mapPaths, pathBeside, relativePath } from "../../scenario/paths.ts";
+import type { WrittenSource } from "../../scenario/schema/check-sources.ts";
 import {
   type Scenario,
   type ScenarioFields,
   type ScenarioSpec,
   scenarioSchema,
-} from "../../scenario/schema/scenario.js";
-import { type PortableScenario, portableText } from "../results/portable-scenario.js";
-import { withFields } from "./derived-scenario.js";
-import { markedIfIncomplete, withoutMissingSettings } from "./incomplete-copies.js";
-import type { OpenedScenario } from "./open-scenario.js";
-import { inlineCopies, manifestInputs, writtenSnapshot } from "./written-manifests.js";
+} from "../../scenario/schema/scenario.ts";
+import { type PortableScenario, portableText } from "../results/portable-scenario.ts";
+import { withFields } from "./derived-scenario.ts";
+import { markedIfIncomplete, withoutMissingSettings } from "./incomplete-copies.ts";
+import type { OpenedScenario } from "./open-scenario.ts";
+import { inlineCopies, manifestInputs, writtenSnapshot } from "./written-manifests.ts";
 
 /** The paths in the text are relative to `folder`. The file replaces every option but `--horizon` and `--traces`. */
 export function scenarioText(

@@ -1,10 +1,10 @@
 /** Finds the scenarios that ship with the package by name, from any working folder. */
 import { isAbsolute, relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import { packageFile } from "../../base/package-files.js";
-import { closestOf } from "../../base/spelling.js";
-import { type FileSource, fileSource } from "../../kube/read/files.js";
-import { BadInput } from "./bad-input.js";
+import { packageFile } from "../../base/package-files.ts";
+import { closestOf } from "../../base/spelling.ts";
+import { type FileSource, fileSource } from "../../kube/read/files.ts";
+import { BadInput } from "./bad-input.ts";
 
 export const SHIPPED_FOLDER = fileURLToPath(packageFile("scenarios"));
 

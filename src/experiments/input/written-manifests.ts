@@ -1,23 +1,23 @@
-import { present } from "../../base/assert.js";
-import { mappingAt } from "../../base/units/plain-data.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { FileSource, Rendering } from "../../kube/read/file-source.js";
-import { expandPaths } from "../../kube/read/files.js";
-import { readDocuments } from "../../kube/read/json-documents.js";
-import { Problems } from "../../kube/read/problems.js";
-import { readWithRaw, type Snapshot } from "../../kube/read/snapshot.js";
-import { generatedDocument, type YamlDocument } from "../../kube/read/yaml-document.js";
-import { hasOwnObjects } from "../../scenario/compile/cluster-specs.js";
-import { pathBeside } from "../../scenario/paths.js";
+import { present } from "../../base/assert.ts";
+import { mappingAt } from "../../base/units/plain-data.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { FileSource, Rendering } from "../../kube/read/file-source.ts";
+import { expandPaths } from "../../kube/read/files.ts";
+import { readDocuments } from "../../kube/read/json-documents.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { readWithRaw, type Snapshot } from "../../kube/read/snapshot.ts";
+import { generatedDocument, type YamlDocument } from "../../kube/read/yaml-document.ts";
+import { hasOwnObjects } from "../../scenario/compile/cluster-specs.ts";
+import { pathBeside } from "../../scenario/paths.ts";
 import {
   ignoredParts,
   type ManifestsEntry,
   problemsOf,
   renderingOf,
-} from "../../scenario/rendered-sources.js";
-import type { ScenarioFile } from "../../scenario/scenario.js";
-import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
-import { MISSING_SOURCE } from "./incomplete-copies.js";
+} from "../../scenario/rendered-sources.ts";
+import type { ScenarioFile } from "../../scenario/scenario.ts";
+import type { ScenarioSpec } from "../../scenario/schema/scenario.ts";
+import { MISSING_SOURCE } from "./incomplete-copies.ts";
 
 /** Maps each object of a valid scenario to its manifest as the author wrote it, in the order of the files. */
 export function writtenManifests(

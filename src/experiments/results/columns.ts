@@ -1,7 +1,7 @@
 /** The table type, and the columns that all kinds of experiment share: metrics, summaries and comparisons. */
-import type { MetricValue } from "../../base/metrics/replication.js";
-import { SECOND } from "../../base/units/time.js";
-import type { ComparisonRow, SummaryRow } from "../statistics/summary.js";
+import type { MetricValue } from "../../base/metrics/replication.ts";
+import { SECOND } from "../../base/units/time.ts";
+import type { ComparisonRow, SummaryRow } from "../statistics/summary.ts";
 
 /** Null is written as an empty field. */
 export type TableCell = string | number | boolean | null;

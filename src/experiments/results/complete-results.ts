@@ -1,6 +1,6 @@
 /** Partial results never replace complete ones, also not those of another command, with which they share the report. */
 import { join } from "node:path";
-import { indexIn } from "./unrecorded-results.js";
+import { indexIn } from "./unrecorded-results.ts";
 
 /** The sub-folder for partial results, if the folder itself has complete ones. */
 export const STOPPED_FOLDER = "stopped";

@@ -1,12 +1,12 @@
 /** Builds differences.csv, which has each difference as the terminal prints it, with its margin and its asterisk. */
-import { METRICS } from "../../base/metrics/metric-table.js";
-import type { Ranking } from "../../base/metrics/ranking.js";
-import type { StudyPlan } from "../execution/study-plan.js";
-import { comparisonsAmong, testedDifference } from "../statistics/clearly-better.js";
-import type { StudySummary, VariantComparison } from "../statistics/study-summary.js";
-import type { ComparisonRow } from "../statistics/summary.js";
-import { derived, type Table, type TableCell, UNTIL_REPAIR } from "./columns.js";
-import { variantNamer } from "./rankings.js";
+import { METRICS } from "../../base/metrics/metric-table.ts";
+import type { Ranking } from "../../base/metrics/ranking.ts";
+import type { StudyPlan } from "../execution/study-plan.ts";
+import { comparisonsAmong, testedDifference } from "../statistics/clearly-better.ts";
+import type { StudySummary, VariantComparison } from "../statistics/study-summary.ts";
+import type { ComparisonRow } from "../statistics/summary.ts";
+import { derived, type Table, type TableCell, UNTIL_REPAIR } from "./columns.ts";
+import { variantNamer } from "./rankings.ts";
 
 export const DIFFERENCES_FILE = "differences.csv";
 

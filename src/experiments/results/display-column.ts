@@ -1,8 +1,8 @@
 /** Adds the display names to the tables of a result. The other columns keep the Kubernetes names. */
 import { stringify } from "csv-stringify/sync";
-import { asTextCell, unquoted, writtenCells } from "../../base/csv-text.js";
-import { type DisplayNames, displayed, displayNameOf, withDisplayNames } from "../../base/display-names.js";
-import type { CellOf, Table, TableCell } from "./columns.js";
+import { asTextCell, unquoted, writtenCells } from "../../base/csv-text.ts";
+import { type DisplayNames, displayed, displayNameOf, withDisplayNames } from "../../base/display-names.ts";
+import type { CellOf, Table, TableCell } from "./columns.ts";
 
 /** The first of these that a table has says what its rows are about. Each comes with the kind that its cells leave out. */
 const SUBJECT_COLUMNS = [

@@ -1,8 +1,8 @@
 /** The result of an EtcdStudy, from which its tables and its report are made. */
-import type { EtcdStudyModel } from "../../etcd/standalone/model.js";
-import type { EtcdReplication } from "../../etcd/standalone/results.js";
-import type { JobOutcome } from "../runner/pool.js";
-import type { ComparisonRow, SummaryRow } from "../statistics/summary.js";
+import type { EtcdStudyModel } from "../../etcd/standalone/model.ts";
+import type { EtcdReplication } from "../../etcd/standalone/results.ts";
+import type { JobOutcome } from "../runner/pool.ts";
+import type { ComparisonRow, SummaryRow } from "../statistics/summary.ts";
 
 /** One run: the index of its variant (`cell`) and its replication. */
 export interface EtcdJob {

@@ -1,9 +1,9 @@
 /** The result files of an EtcdStudy. docs/reference/output-studies.md explains every column. */
 
-import { present } from "../../base/assert.js";
-import { releasedEventKind } from "../../etcd/standalone/released-kinds.js";
-import type { EtcdReplication } from "../../etcd/standalone/results.js";
-import type { VariantVerdict } from "../execution/kind.js";
+import { present } from "../../base/assert.ts";
+import { releasedEventKind } from "../../etcd/standalone/released-kinds.ts";
+import type { EtcdReplication } from "../../etcd/standalone/results.ts";
+import type { VariantVerdict } from "../execution/kind.ts";
 import {
   comparisonCells,
   comparisonColumns,
@@ -14,11 +14,11 @@ import {
   summaryCells,
   type Table,
   type TableCell,
-} from "./columns.js";
-import { type Destination, type ExperimentInputs, writeTables } from "./csv.js";
-import type { EtcdExperimentResult, EtcdJob } from "./etcd-result.js";
-import { OBJECTIVES_FILE, objectiveTables } from "./objective-table.js";
-import type { ResultFile } from "./results-folder.js";
+} from "./columns.ts";
+import { type Destination, type ExperimentInputs, writeTables } from "./csv.ts";
+import type { EtcdExperimentResult, EtcdJob } from "./etcd-result.ts";
+import { OBJECTIVES_FILE, objectiveTables } from "./objective-table.ts";
+import type { ResultFile } from "./results-folder.ts";
 
 type TableMaker = (result: EtcdExperimentResult) => Omit<Table, "file">;
 

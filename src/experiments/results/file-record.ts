@@ -8,10 +8,10 @@
 import { createHash } from "node:crypto";
 import { appendFileSync, lstatSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { chunksOf } from "../../kube/read/files.js";
-import { unlessSystemError } from "./system-errors.js";
-import { isRelativeName, unrecordedResults } from "./unrecorded-results.js";
-import { RESERVED_PREFIX, writeTogether } from "./write-together.js";
+import { chunksOf } from "../../kube/read/files.ts";
+import { unlessSystemError } from "./system-errors.ts";
+import { isRelativeName, unrecordedResults } from "./unrecorded-results.ts";
+import { RESERVED_PREFIX, writeTogether } from "./write-together.ts";
 
 export const RECORD_FILE = `${RESERVED_PREFIX}files`;
 

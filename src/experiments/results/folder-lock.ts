@@ -10,9 +10,9 @@ import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
-import { BadInput } from "../input/bad-input.js";
-import { isSystemError, unlessSystemError } from "./system-errors.js";
-import { RESERVED_PREFIX } from "./write-together.js";
+import { BadInput } from "../input/bad-input.ts";
+import { isSystemError, unlessSystemError } from "./system-errors.ts";
+import { RESERVED_PREFIX } from "./write-together.ts";
 
 const LOCK_PREFIX = `${RESERVED_PREFIX}lock-`;
 const HEARTBEAT_MS = 1_000;

@@ -1,6 +1,6 @@
 /** The result tables of the isolation audit. docs/reference/output-cluster.md explains every column. */
-import { derived, seconds, type Table } from "./columns.js";
-import { byRuns, type WritableRun } from "./run-table.js";
+import { derived, seconds, type Table } from "./columns.ts";
+import { byRuns, type WritableRun } from "./run-table.ts";
 
 /** These files are written only if isolation was audited. */
 export const ISOLATION_FILES = ["isolation.csv", "blast-radius.csv"] as const;

@@ -1,7 +1,7 @@
 /** jobs.csv, which is written if a run had jobs. */
-import type { JobRow } from "../../base/metrics/replication.js";
-import { derived, seconds, type Table, type TableCell } from "./columns.js";
-import { byRuns, type WritableRun } from "./run-table.js";
+import type { JobRow } from "../../base/metrics/replication.ts";
+import { derived, seconds, type Table, type TableCell } from "./columns.ts";
+import { byRuns, type WritableRun } from "./run-table.ts";
 
 export const JOBS_FILE = "jobs.csv";
 

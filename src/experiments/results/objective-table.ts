@@ -2,9 +2,9 @@
  * Builds objectives.csv, which says for each variant of an experiment whether its objectives were met. It is
  * written only if there are objectives.
  */
-import { selectorWord } from "../../base/failures/failure-selectors.js";
-import type { VariantVerdict } from "../execution/kind.js";
-import { derived, type Table } from "./columns.js";
+import { selectorWord } from "../../base/failures/failure-selectors.ts";
+import type { VariantVerdict } from "../execution/kind.ts";
+import { derived, type Table } from "./columns.ts";
 
 export const OBJECTIVES_FILE = "objectives.csv";
 

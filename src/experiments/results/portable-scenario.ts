@@ -1,11 +1,11 @@
 /** Writes a scenario for another folder than the one that it was read from. */
 
 import { dirname, isAbsolute, join, relative } from "node:path";
-import type { TopologyTerms } from "../../base/topology-terms.js";
-import { writeYaml } from "../../kube/read/yaml.js";
-import { withTopologyTerms } from "../../scenario/aliases.js";
-import { mapPaths } from "../../scenario/paths.js";
-import { type Scenario, scenarioSchema } from "../../scenario/schema/scenario.js";
+import type { TopologyTerms } from "../../base/topology-terms.ts";
+import { writeYaml } from "../../kube/read/yaml.ts";
+import { withTopologyTerms } from "../../scenario/aliases.ts";
+import { mapPaths } from "../../scenario/paths.ts";
+import { type Scenario, scenarioSchema } from "../../scenario/schema/scenario.ts";
 
 /** It is plain data. The paths in `scenario` are relative to `file`. */
 export interface PortableScenario {

@@ -1,15 +1,15 @@
 /** Chooses the metrics by which each kind of experiment is ranked, and ranks its policies or variants. */
 
-import { present } from "../../base/assert.js";
-import { beforeFailure, wholeRunMetric } from "../../base/metrics/before-failure.js";
-import { isJobMetric, LOG_METRICS } from "../../base/metrics/job-metrics.js";
-import { METRICS, type MetricTable } from "../../base/metrics/metric-table.js";
-import { isSkew } from "../../base/metrics/packing-metrics.js";
-import type { MetricRef, Ranking, Rival } from "../../base/metrics/ranking.js";
-import { isOneCluster, parseSubject } from "../../base/metrics/subject.js";
-import { sumOf } from "../../base/units/lists.js";
-import { labelsOf, type StudyPlan, valueIndicesOf } from "../execution/study-plan.js";
-import { isClearlyLower, WORST_RTO_RESOLUTION_SECONDS } from "../statistics/clearly-better.js";
+import { present } from "../../base/assert.ts";
+import { beforeFailure, wholeRunMetric } from "../../base/metrics/before-failure.ts";
+import { isJobMetric, LOG_METRICS } from "../../base/metrics/job-metrics.ts";
+import { METRICS, type MetricTable } from "../../base/metrics/metric-table.ts";
+import { isSkew } from "../../base/metrics/packing-metrics.ts";
+import type { MetricRef, Ranking, Rival } from "../../base/metrics/ranking.ts";
+import { isOneCluster, parseSubject } from "../../base/metrics/subject.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import { labelsOf, type StudyPlan, valueIndicesOf } from "../execution/study-plan.ts";
+import { isClearlyLower, WORST_RTO_RESOLUTION_SECONDS } from "../statistics/clearly-better.ts";
 import {
   type Candidate,
   type Contest,
@@ -17,10 +17,10 @@ import {
   isSettled,
   rankAll,
   worstCandidate,
-} from "../statistics/ranking.js";
-import { isOf, type StudySummary, type VariantRow } from "../statistics/study-summary.js";
-import type { SummaryRow } from "../statistics/summary.js";
-import type { EtcdExperimentResult } from "./etcd-result.js";
+} from "../statistics/ranking.ts";
+import { isOf, type StudySummary, type VariantRow } from "../statistics/study-summary.ts";
+import type { SummaryRow } from "../statistics/summary.ts";
+import type { EtcdExperimentResult } from "./etcd-result.ts";
 
 /**
  * Ranks a scenario's policies by each declared metric, the primary one first. If none of them was measured, a

@@ -6,10 +6,10 @@
  */
 
 import { deflateRawSync } from "node:zlib";
-import type { Replication } from "../../base/metrics/replication.js";
-import { rowChunks } from "./csv.js";
-import type { RenderedRun } from "./run-table.js";
-import { runTablesOf } from "./scenario-tables.js";
+import type { Replication } from "../../base/metrics/replication.ts";
+import { rowChunks } from "./csv.ts";
+import type { RenderedRun } from "./run-table.ts";
+import { runTablesOf } from "./scenario-tables.ts";
 
 /** Each failure of a large cluster repeats the rows of all its nodes and pods, which as text would fill the heap. */
 const PLAIN_CHUNKS_MAX = 2;

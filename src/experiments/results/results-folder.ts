@@ -17,16 +17,16 @@ import {
   statSync,
 } from "node:fs";
 import { join, posix } from "node:path";
-import { realPathOf } from "../../kube/read/files.js";
-import type { TextFile } from "../../kube/read/texts.js";
-import { BadInput, type Warn } from "../input/bad-input.js";
-import { createFolder } from "./create-folder.js";
-import { FileRecord, hashing, hashOfFile } from "./file-record.js";
-import { FIX_FILES } from "./fix-file-names.js";
-import { lockFolder } from "./folder-lock.js";
-import { SetAsideFiles } from "./set-aside.js";
-import { isSystemError, unlessSystemError } from "./system-errors.js";
-import { writeTogether } from "./write-together.js";
+import { realPathOf } from "../../kube/read/files.ts";
+import type { TextFile } from "../../kube/read/texts.ts";
+import { BadInput, type Warn } from "../input/bad-input.ts";
+import { createFolder } from "./create-folder.ts";
+import { FileRecord, hashing, hashOfFile } from "./file-record.ts";
+import { FIX_FILES } from "./fix-file-names.ts";
+import { lockFolder } from "./folder-lock.ts";
+import { SetAsideFiles } from "./set-aside.ts";
+import { isSystemError, unlessSystemError } from "./system-errors.ts";
+import { writeTogether } from "./write-together.ts";
 
 export interface Claim {
   /** The "/"-separated names of the files that the command may write. */

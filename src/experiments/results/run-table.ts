@@ -1,7 +1,7 @@
 /** Builds a table that has separate rows for each run. */
 import { inflateRawSync } from "node:zlib";
-import type { CompactRun, Replication } from "../../base/metrics/replication.js";
-import type { Table, TableCell } from "./columns.js";
+import type { CompactRun, Replication } from "../../base/metrics/replication.ts";
+import type { Table, TableCell } from "./columns.ts";
 
 /** A run whose rows are already formatted as CSV (rendered-runs.ts). */
 export interface RenderedRun extends CompactRun {

@@ -1,18 +1,18 @@
 /** The result tables of a scenario. docs/reference/output-files.md leads to their columns. */
 
-import { releasedFailureKind } from "../../base/failures/released-kinds.js";
-import type { Ranking } from "../../base/metrics/ranking.js";
-import type { StageSpan, UserSpan } from "../../base/metrics/recovery-breakdown.js";
-import { STAGES } from "../../base/metrics/replication.js";
-import { outcomeOfStep } from "../../base/metrics/runbooks.js";
-import { nameText } from "../../base/words.js";
-import { isAudited } from "../../cluster/isolation/is-audited.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import type { ScenarioModel } from "../../cluster/model/model.js";
-import { mayHaveJobs } from "../../cluster/results/jobs.js";
-import { hasKueue } from "../../kube/api/kueue.js";
-import type { CompactResult, ExperimentResult } from "../runner/experiment.js";
-import { isOf } from "../statistics/study-summary.js";
+import { releasedFailureKind } from "../../base/failures/released-kinds.ts";
+import type { Ranking } from "../../base/metrics/ranking.ts";
+import type { StageSpan, UserSpan } from "../../base/metrics/recovery-breakdown.ts";
+import { STAGES } from "../../base/metrics/replication.ts";
+import { outcomeOfStep } from "../../base/metrics/runbooks.ts";
+import { nameText } from "../../base/words.ts";
+import { isAudited } from "../../cluster/isolation/is-audited.ts";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import type { ScenarioModel } from "../../cluster/model/model.ts";
+import { mayHaveJobs } from "../../cluster/results/jobs.ts";
+import { hasKueue } from "../../kube/api/kueue.ts";
+import type { CompactResult, ExperimentResult } from "../runner/experiment.ts";
+import { isOf } from "../statistics/study-summary.ts";
 import {
   comparisonCells,
   comparisonColumns,
@@ -25,10 +25,10 @@ import {
   type Table,
   type TableCell,
   UNTIL_REPAIR,
-} from "./columns.js";
-import { ISOLATION_FILES, isolationTables } from "./isolation-tables.js";
-import { JOBS_FILE, jobTables } from "./job-table.js";
-import { byRuns, chunksOf, type WritableRun } from "./run-table.js";
+} from "./columns.ts";
+import { ISOLATION_FILES, isolationTables } from "./isolation-tables.ts";
+import { JOBS_FILE, jobTables } from "./job-table.ts";
+import { byRuns, chunksOf, type WritableRun } from "./run-table.ts";
 
 export const QUEUES_FILE = "queues.csv";
 const RUNBOOKS_FILE = "runbooks.csv";

@@ -1,10 +1,10 @@
 /** Keeps a result that may hold the user's work when a new result needs its name. An earlier copy is never replaced. */
 import { lstatSync, renameSync } from "node:fs";
 import { basename, dirname, extname, join } from "node:path";
-import type { Warn } from "../input/bad-input.js";
-import { createFolder } from "./create-folder.js";
-import { FIX_FILES } from "./fix-file-names.js";
-import { unlessSystemError } from "./system-errors.js";
+import type { Warn } from "../input/bad-input.ts";
+import { createFolder } from "./create-folder.ts";
+import { FIX_FILES } from "./fix-file-names.ts";
+import { unlessSystemError } from "./system-errors.ts";
 
 export type SetAsideReason = "changed" | "input" | "unverified";
 

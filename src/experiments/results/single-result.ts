@@ -5,11 +5,11 @@
 import { createHash } from "node:crypto";
 import { lstatSync, readFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
-import { BadInput, type Warn } from "../input/bad-input.js";
-import { writeFiles } from "../input/files.js";
-import { collisionLine } from "./results-folder.js";
-import { type SetAsideReason, setAsideInPlace } from "./set-aside.js";
-import { isSystemError, unlessSystemError } from "./system-errors.js";
+import { BadInput, type Warn } from "../input/bad-input.ts";
+import { writeFiles } from "../input/files.ts";
+import { collisionLine } from "./results-folder.ts";
+import { type SetAsideReason, setAsideInPlace } from "./set-aside.ts";
+import { isSystemError, unlessSystemError } from "./system-errors.ts";
 
 const SEAL = "# Seatrial replaces this file only while it is unchanged. SHA-256: ";
 

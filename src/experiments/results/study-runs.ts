@@ -5,13 +5,13 @@
  */
 import { closeSync, existsSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
-import { present } from "../../base/assert.js";
-import { fromTextCell } from "../../base/csv-text.js";
-import type { MetricValue, Randomness, Replication } from "../../base/metrics/replication.js";
-import { SECOND } from "../../base/units/time.js";
-import { CsvLines } from "../../kube/read/csv-lines.js";
-import { type EndedRun, type FailedRun, type RunId, storedRun } from "../runner/runs.js";
-import { METRIC_COLUMNS, metricCells, type Table, type TableCell, UNTIL_REPAIR } from "./columns.js";
+import { present } from "../../base/assert.ts";
+import { fromTextCell } from "../../base/csv-text.ts";
+import type { MetricValue, Randomness, Replication } from "../../base/metrics/replication.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { CsvLines } from "../../kube/read/csv-lines.ts";
+import { type EndedRun, type FailedRun, type RunId, storedRun } from "../runner/runs.ts";
+import { METRIC_COLUMNS, metricCells, type Table, type TableCell, UNTIL_REPAIR } from "./columns.ts";
 
 const RUNS_TABLE = "cells.csv";
 const METRICS_TABLE = "replications.csv";

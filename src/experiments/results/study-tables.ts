@@ -2,14 +2,14 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Assumption } from "../../base/assumption.js";
-import type { UnmodelledRecord } from "../../base/released-problems.js";
-import type { ExperimentHead, VariantVerdict } from "../execution/kind.js";
-import { keepsOutcomes, labelsOf, type StudyPlan } from "../execution/study-plan.js";
-import { policyFileIfThrownIn } from "../runner/experiment.js";
-import type { EndedRun, FailedRun } from "../runner/runs.js";
-import { parseErrorText } from "../runner/worker-messages.js";
-import type { StudySummary, VariantComparison } from "../statistics/study-summary.js";
+import type { Assumption } from "../../base/assumption.ts";
+import type { UnmodelledRecord } from "../../base/released-problems.ts";
+import type { ExperimentHead, VariantVerdict } from "../execution/kind.ts";
+import { keepsOutcomes, labelsOf, type StudyPlan } from "../execution/study-plan.ts";
+import { policyFileIfThrownIn } from "../runner/experiment.ts";
+import type { EndedRun, FailedRun } from "../runner/runs.ts";
+import { parseErrorText } from "../runner/worker-messages.ts";
+import type { StudySummary, VariantComparison } from "../statistics/study-summary.ts";
 import {
   comparisonCells,
   comparisonColumns,
@@ -18,14 +18,14 @@ import {
   summaryCells,
   type Table,
   UNTIL_REPAIR,
-} from "./columns.js";
-import { type Destination, writeTables } from "./csv.js";
-import { withDisplayColumn } from "./display-column.js";
-import { OBJECTIVES_FILE, objectiveTables } from "./objective-table.js";
-import type { ResultFile } from "./results-folder.js";
-import { type RunRow, readStudyRuns, runTables, type StudyNames, type StudyRun } from "./study-runs.js";
-import { TUNED_FILE } from "./tuned-file.js";
-import { CONFIRMATION_FILE } from "./tuning.js";
+} from "./columns.ts";
+import { type Destination, writeTables } from "./csv.ts";
+import { withDisplayColumn } from "./display-column.ts";
+import { OBJECTIVES_FILE, objectiveTables } from "./objective-table.ts";
+import type { ResultFile } from "./results-folder.ts";
+import { type RunRow, readStudyRuns, runTables, type StudyNames, type StudyRun } from "./study-runs.ts";
+import { TUNED_FILE } from "./tuned-file.ts";
+import { CONFIRMATION_FILE } from "./tuning.ts";
 
 /** The tables that every result has. */
 export const STUDY_TABLES = [

@@ -1,15 +1,15 @@
 /** The result of confirming the winner of a study that tunes the scheduler, and its files. */
-import type { Ranking } from "../../base/metrics/ranking.js";
-import type { MetricValue } from "../../base/metrics/replication.js";
-import { writeYaml } from "../../kube/read/yaml.js";
-import type { LenientPolicy } from "../../scenario/plugin-points.js";
-import type { ExportedPolicy } from "../../scenario/scheduler-export.js";
-import type { PendingRisk } from "../statistics/placed-work.js";
-import type { SlowerRecovery } from "../statistics/slower-recovery.js";
-import type { WorseHarm } from "../statistics/worse-harm.js";
-import { csvChunks } from "./csv.js";
-import type { ResultFile } from "./results-folder.js";
-import { TUNED_FILE, TUNED_NOTICE } from "./tuned-file.js";
+import type { Ranking } from "../../base/metrics/ranking.ts";
+import type { MetricValue } from "../../base/metrics/replication.ts";
+import { writeYaml } from "../../kube/read/yaml.ts";
+import type { LenientPolicy } from "../../scenario/plugin-points.ts";
+import type { ExportedPolicy } from "../../scenario/scheduler-export.ts";
+import type { PendingRisk } from "../statistics/placed-work.ts";
+import type { SlowerRecovery } from "../statistics/slower-recovery.ts";
+import type { WorseHarm } from "../statistics/worse-harm.ts";
+import { csvChunks } from "./csv.ts";
+import type { ResultFile } from "./results-folder.ts";
+import { TUNED_FILE, TUNED_NOTICE } from "./tuned-file.ts";
 
 export const CONFIRMATION_FILE = "confirmation.csv";
 

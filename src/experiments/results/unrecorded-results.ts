@@ -5,13 +5,13 @@
  */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { chunksOf } from "../../kube/read/files.js";
-import { REDUCED_NOTICE } from "../../kube/read/reduce/reduce.js";
-import { keptNoRecord, wroteNoCopyNotice } from "../../migration/results-folder.js";
-import type { FileState } from "./file-record.js";
-import { FIX_NOTICE, FIXED_FILE, PATCH_FILE } from "./fix-file-names.js";
-import { unlessSystemError } from "./system-errors.js";
-import { TUNED_FILE, TUNED_NOTICE } from "./tuned-file.js";
+import { chunksOf } from "../../kube/read/files.ts";
+import { REDUCED_NOTICE } from "../../kube/read/reduce/reduce.ts";
+import { keptNoRecord, wroteNoCopyNotice } from "../../migration/results-folder.ts";
+import type { FileState } from "./file-record.ts";
+import { FIX_NOTICE, FIXED_FILE, PATCH_FILE } from "./fix-file-names.ts";
+import { unlessSystemError } from "./system-errors.ts";
+import { TUNED_FILE, TUNED_NOTICE } from "./tuned-file.ts";
 
 interface Index {
   readonly seatrial: string;

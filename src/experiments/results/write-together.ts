@@ -1,8 +1,8 @@
 /** Replaces several files, or none of them. */
 import { closeSync, existsSync, openSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { createFolder } from "./create-folder.js";
-import { unlessSystemError } from "./system-errors.js";
+import { createFolder } from "./create-folder.ts";
+import { unlessSystemError } from "./system-errors.ts";
 
 /** Starts the names of Seatrial's locks, records and temporary files, so that none has the name of a user's file. */
 export const RESERVED_PREFIX = ".seatrial-";

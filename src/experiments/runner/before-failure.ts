@@ -1,13 +1,13 @@
 /** Measures the metrics that a failure improves as they are in the same run without failures. */
-import { beforeFailure, CUMULATIVE_UNITS, isImprovedByHarm } from "../../base/metrics/before-failure.js";
-import type { Replication } from "../../base/metrics/replication.js";
-import type { Micros } from "../../base/units/time.js";
-import { Cluster } from "../../cluster/cluster.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import type { Model } from "../../cluster/model/model.js";
-import { runModel } from "../../cluster/simulate.js";
-import { roundOf } from "../../cluster/under-policy.js";
-import type { EndedSimulation } from "./repair-runs.js";
+import { beforeFailure, CUMULATIVE_UNITS, isImprovedByHarm } from "../../base/metrics/before-failure.ts";
+import type { Replication } from "../../base/metrics/replication.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { Cluster } from "../../cluster/cluster.ts";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { runModel } from "../../cluster/simulate.ts";
+import { roundOf } from "../../cluster/under-policy.ts";
+import type { EndedSimulation } from "./repair-runs.ts";
 
 export function withMetricsBeforeFailure(run: Replication, ended: EndedSimulation): Replication {
   const { model } = ended;

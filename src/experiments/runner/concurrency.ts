@@ -1,6 +1,6 @@
 /** Submits independent work to the pool at the same time. The results never depend on which part ends first. */
-import { assert } from "../../base/assert.js";
-import { type JobOutcome, type JobSet, type PoolOptions, runJobs } from "./pool.js";
+import { assert } from "../../base/assert.ts";
+import { type JobOutcome, type JobSet, type PoolOptions, runJobs } from "./pool.ts";
 
 /** One item can prepare its next jobs in this thread while another one's are running. */
 const ITEMS_PER_WORKER = 2;

@@ -1,13 +1,13 @@
 /** The run without failures. All failures of a round share it, for their outages, bad states and yearly downtime. */
-import { impliesFailure, isBadState, isQueueing } from "../../base/metrics/bad-states.js";
-import { type Replication, withoutStepRows } from "../../base/metrics/replication.js";
-import { MINUTE, type Micros } from "../../base/units/time.js";
-import type { Model, PolicyModel } from "../../cluster/model/model.js";
-import type { PairedRuns, RunChange, UserRecord } from "../../cluster/paired-runs.js";
-import { modelForRun, roundOf } from "../../cluster/under-policy.js";
-import { separateFailuresOf } from "../statistics/failure-runs.js";
-import { PerRound } from "./per-round.js";
-import type { EndedSimulation } from "./repair-runs.js";
+import { impliesFailure, isBadState, isQueueing } from "../../base/metrics/bad-states.ts";
+import { type Replication, withoutStepRows } from "../../base/metrics/replication.ts";
+import { MINUTE, type Micros } from "../../base/units/time.ts";
+import type { Model, PolicyModel } from "../../cluster/model/model.ts";
+import type { PairedRuns, RunChange, UserRecord } from "../../cluster/paired-runs.ts";
+import { modelForRun, roundOf } from "../../cluster/under-policy.ts";
+import { separateFailuresOf } from "../statistics/failure-runs.ts";
+import { PerRound } from "./per-round.ts";
+import type { EndedSimulation } from "./repair-runs.ts";
 
 type ControlRun = UserRecord & Required<Pick<Replication, "conditions" | "metrics">>;
 

@@ -1,10 +1,10 @@
 /** Runs one scenario under its policies and summarises the results in memory. */
-import type { CompactRun, Replication } from "../../base/metrics/replication.js";
-import type { ScenarioModel } from "../../cluster/model/model.js";
-import { type ComparisonRow, type SummaryRow, summarise } from "../statistics/summary.js";
-import { type RunnerOptions, type RunPlan, runPlan } from "./runner.js";
-import { planRuns, type RunIndex, type RunOutcome } from "./runs.js";
-import { parseErrorText } from "./worker-messages.js";
+import type { CompactRun, Replication } from "../../base/metrics/replication.ts";
+import type { ScenarioModel } from "../../cluster/model/model.ts";
+import { type ComparisonRow, type SummaryRow, summarise } from "../statistics/summary.ts";
+import { type RunnerOptions, type RunPlan, runPlan } from "./runner.ts";
+import { planRuns, type RunIndex, type RunOutcome } from "./runs.ts";
+import { parseErrorText } from "./worker-messages.ts";
 
 /** The outcome of one run of a scenario. A run is skipped if the experiment was stopped before the run ended. */
 export type ScenarioOutcome<Run = Replication> =

@@ -10,14 +10,14 @@
  * any repair, which is integrated over the whole distribution. Only the downtime after the repair comes from the few
  * samples. For repairs that are later than the simulated one, its last success rate is extrapolated.
  */
-import { present } from "../../base/assert.js";
-import type { FailureCost, Replication, SeriesTable, ServiceCost } from "../../base/metrics/replication.js";
-import { countBelow } from "../../base/units/lists.js";
-import { MINUTE, type Micros, SECOND, YEAR } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
-import { modelForRun, roundOf } from "../../cluster/under-policy.js";
-import { mean, quantile } from "../../engine/variates.js";
-import { type EndedSimulation, RepairRuns, type RepeatedSimulation } from "./repair-runs.js";
+import { present } from "../../base/assert.ts";
+import type { FailureCost, Replication, SeriesTable, ServiceCost } from "../../base/metrics/replication.ts";
+import { countBelow } from "../../base/units/lists.ts";
+import { MINUTE, type Micros, SECOND, YEAR } from "../../base/units/time.ts";
+import type { Variate } from "../../base/units/variate.ts";
+import { modelForRun, roundOf } from "../../cluster/under-policy.ts";
+import { mean, quantile } from "../../engine/variates.ts";
+import { type EndedSimulation, RepairRuns, type RepeatedSimulation } from "./repair-runs.ts";
 
 /** With the default timers, eviction (6m), a forced detach (6m more) and a new node fit into two thirds of this. */
 const LATE_REPAIR_MIN_US = 30 * MINUTE;

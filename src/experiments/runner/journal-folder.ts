@@ -5,12 +5,12 @@
  */
 import { lstatSync, mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { formerJournalFiles } from "../../migration/results-folder.js";
-import { BadInput } from "../input/bad-input.js";
-import { isOtherThanFolder } from "../results/results-folder.js";
-import { freeSetAsideFolder } from "../results/set-aside.js";
-import { unlessSystemError } from "../results/system-errors.js";
-import { startsWithRecord } from "./records.js";
+import { formerJournalFiles } from "../../migration/results-folder.ts";
+import { BadInput } from "../input/bad-input.ts";
+import { isOtherThanFolder } from "../results/results-folder.ts";
+import { freeSetAsideFolder } from "../results/set-aside.ts";
+import { unlessSystemError } from "../results/system-errors.ts";
+import { startsWithRecord } from "./records.ts";
 
 export const RUNS_FILE = "runs.bin";
 export const HEAD_FILE = "study.json";

@@ -4,13 +4,13 @@
  */
 import { appendFileSync, closeSync, existsSync, ftruncateSync, openSync } from "node:fs";
 import { join } from "node:path";
-import { present } from "../../base/assert.js";
-import { isSystemError } from "../results/system-errors.js";
-import { writeTogether } from "../results/write-together.js";
-import { HEAD_FILE, journalFolder, RUNS_FILE, removeJournal } from "./journal-folder.js";
-import { encodeRecord, readRecords } from "./records.js";
-import type { Journal } from "./runner.js";
-import { type EndedRun, type FailedRun, heldRun, type RunId, storedRun } from "./runs.js";
+import { present } from "../../base/assert.ts";
+import { isSystemError } from "../results/system-errors.ts";
+import { writeTogether } from "../results/write-together.ts";
+import { HEAD_FILE, journalFolder, RUNS_FILE, removeJournal } from "./journal-folder.ts";
+import { encodeRecord, readRecords } from "./records.ts";
+import type { Journal } from "./runner.ts";
+import { type EndedRun, type FailedRun, heldRun, type RunId, storedRun } from "./runs.ts";
 
 export type RunRecord<Result> = FailedRun | (RunId & { readonly status: "done"; readonly result: Result });
 

@@ -1,12 +1,12 @@
 /** Adds the yearly downtime (failure-cost.ts) to runs that were made without it, because it decides no verdict. */
-import { present } from "../../base/assert.js";
-import type { CompactRun, FailureCost } from "../../base/metrics/replication.js";
-import type { ScenarioModel } from "../../cluster/model/model.js";
-import { modelForRun } from "../../cluster/under-policy.js";
-import type { FollowUpOptions } from "../execution/kind.js";
-import type { CostedRun } from "./failure-cost.js";
-import { runPlan } from "./runner.js";
-import { heldRun, type RunIndex, type RunOutcome, runKey } from "./runs.js";
+import { present } from "../../base/assert.ts";
+import type { CompactRun, FailureCost } from "../../base/metrics/replication.ts";
+import type { ScenarioModel } from "../../cluster/model/model.ts";
+import { modelForRun } from "../../cluster/under-policy.ts";
+import type { FollowUpOptions } from "../execution/kind.ts";
+import type { CostedRun } from "./failure-cost.ts";
+import { runPlan } from "./runner.ts";
+import { heldRun, type RunIndex, type RunOutcome, runKey } from "./runs.ts";
 
 /** By the key of the run. */
 export type LaterCosts = ReadonlyMap<string, FailureCost | undefined>;

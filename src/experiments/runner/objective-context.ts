@@ -3,12 +3,12 @@ import {
   type ClassifiedFailure,
   type FailureSelector,
   selects,
-} from "../../base/failures/failure-selectors.js";
-import type { Replication } from "../../base/metrics/replication.js";
-import { cachesOf } from "../../cluster/model/data.js";
-import type { Model } from "../../cluster/model/model.js";
-import { classifyInScenario } from "../../scenario/failure-classes.js";
-import { emptyTurnOf, injectedIn, separateFailuresOf } from "../statistics/failure-runs.js";
+} from "../../base/failures/failure-selectors.ts";
+import type { Replication } from "../../base/metrics/replication.ts";
+import { cachesOf } from "../../cluster/model/data.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { classifyInScenario } from "../../scenario/failure-classes.ts";
+import { emptyTurnOf, injectedIn, separateFailuresOf } from "../statistics/failure-runs.ts";
 
 /** What objectives need to know about a scenario, as plain data. */
 export interface ObjectiveContext {

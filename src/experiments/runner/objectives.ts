@@ -4,26 +4,26 @@
  * may contain the wildcard `*`.
  */
 
-import { assert } from "../../base/assert.js";
+import { assert } from "../../base/assert.ts";
 import {
   type FailureSelector,
   selectorsText,
   untestedSelectors,
-} from "../../base/failures/failure-selectors.js";
-import { type StateName, stateKey } from "../../base/metrics/cluster-state.js";
-import { SUBJECT_FORMS } from "../../base/metrics/metric-definition.js";
-import { METRICS } from "../../base/metrics/metric-table.js";
-import { boundText, valueNearBoundText } from "../../base/metrics/metric-text.js";
-import type { PartOfFailure, RunValue } from "../../base/metrics/replication.js";
-import { worseFirst } from "../../base/metrics/run-values.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { isWaitOfGroup } from "../../base/metrics/waits.js";
-import { boundedBy } from "../../base/objective-subjects.js";
-import { listText } from "../../base/words.js";
-import { isRtoOfService, type Objective } from "../../scenario/objectives.js";
-import { rowsByFailure } from "../statistics/failure-runs.js";
-import { type SummaryRow, summaryRow } from "../statistics/summary.js";
-import { coveredFailures, coveredRuns, NO_CONTEXT, type ObjectiveContext } from "./objective-context.js";
+} from "../../base/failures/failure-selectors.ts";
+import { type StateName, stateKey } from "../../base/metrics/cluster-state.ts";
+import { SUBJECT_FORMS } from "../../base/metrics/metric-definition.ts";
+import { METRICS } from "../../base/metrics/metric-table.ts";
+import { boundText, valueNearBoundText } from "../../base/metrics/metric-text.ts";
+import type { PartOfFailure, RunValue } from "../../base/metrics/replication.ts";
+import { worseFirst } from "../../base/metrics/run-values.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { isWaitOfGroup } from "../../base/metrics/waits.ts";
+import { boundedBy } from "../../base/objective-subjects.ts";
+import { listText } from "../../base/words.ts";
+import { isRtoOfService, type Objective } from "../../scenario/objectives.ts";
+import { rowsByFailure } from "../statistics/failure-runs.ts";
+import { type SummaryRow, summaryRow } from "../statistics/summary.ts";
+import { coveredFailures, coveredRuns, NO_CONTEXT, type ObjectiveContext } from "./objective-context.ts";
 
 /** The result of one objective for one row of the summary. */
 export interface Verdict {

@@ -1,4 +1,4 @@
-import type { Model } from "../../cluster/model/model.js";
+import type { Model } from "../../cluster/model/model.ts";
 
 /** Holds what the runs of one round share. Rounds start in order, so only the latest one of a model is kept. */
 export class PerRound<Value> {

@@ -4,12 +4,12 @@
  */
 import { setMaxListeners } from "node:events";
 import { Worker } from "node:worker_threads";
-import { assert, present } from "../../base/assert.js";
-import { importModule } from "../../base/import-module.js";
-import { builtFile } from "../../base/package-files.js";
-import { idleCount, keepingWorkers, keepWorker, leaveIdle, takeWorker } from "./idle-workers.js";
-import { type JobKinds, JobQueue } from "./job-queue.js";
-import { USEFUL_WORKERS_MIN, type WorkEstimate, type WorkerLimit, workerCount } from "./worker-count.js";
+import { assert, present } from "../../base/assert.ts";
+import { importModule } from "../../base/import-module.ts";
+import { builtFile } from "../../base/package-files.ts";
+import { idleCount, keepingWorkers, keepWorker, leaveIdle, takeWorker } from "./idle-workers.ts";
+import { type JobKinds, JobQueue } from "./job-queue.ts";
+import { USEFUL_WORKERS_MIN, type WorkEstimate, type WorkerLimit, workerCount } from "./worker-count.ts";
 import {
   errorText,
   inSteps,
@@ -19,7 +19,7 @@ import {
   type JobRequest,
   type SharedData,
   type TaskModule,
-} from "./worker-messages.js";
+} from "./worker-messages.ts";
 
 export interface PoolOptions extends WorkerLimit {
   /** After an abort no job starts, and the jobs that workers are running are abandoned. */
@@ -141,7 +141,7 @@ async function runInline<Common, Job, Result>(
   set: JobSet<Common, Job, Result>,
   { workers, signal }: PoolOptions,
 ): Promise<void> {
-  const task = set.load?.() ?? (set.task === undefined ? import("./task.js") : importModule(set.task));
+  const task = set.load?.() ?? (set.task === undefined ? import("./task.ts") : importModule(set.task));
   const { runJob } = (await task) as TaskModule<Common, Job, Result>;
   // Jobs that are too short for a worker need no guard. A signal can wait for their end, and temporary files are removed.
   const guard = signal && workers === 0 ? guards.get(signal) : undefined;

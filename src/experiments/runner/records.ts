@@ -6,7 +6,7 @@
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { deserialize, serialize } from "node:v8";
 import { crc32 } from "node:zlib";
-import { unlessSystemError } from "../results/system-errors.js";
+import { unlessSystemError } from "../results/system-errors.ts";
 
 const RECORD_HEADER_BYTES = 8;
 

@@ -4,19 +4,19 @@
  * Two shortcuts leave the results unchanged. All failures of a round share the run without a failure, and a repair that
  * the run itself has not reached is simulated by continuing that run. The option `reference` turns both off.
  */
-import { present } from "../../base/assert.js";
-import type { SeriesTable } from "../../base/metrics/replication.js";
-import { SeriesRecorder } from "../../base/metrics/series.js";
-import type { Micros } from "../../base/units/time.js";
-import { canContinue, continueRun } from "../../cluster/continue-run.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import type { Model, PolicyModel, RunOptions } from "../../cluster/model/model.js";
-import type { UserRecord } from "../../cluster/paired-runs.js";
-import type { Simulated } from "../../cluster/simulate.js";
-import { runModel } from "../../cluster/simulate.js";
-import type { WarmUp } from "../../cluster/warm-up.js";
-import type { PluginFactory } from "../../policies/framework/plugin.js";
-import type { SharedRuns } from "./control-run.js";
+import { present } from "../../base/assert.ts";
+import type { SeriesTable } from "../../base/metrics/replication.ts";
+import { SeriesRecorder } from "../../base/metrics/series.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { canContinue, continueRun } from "../../cluster/continue-run.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import type { Model, PolicyModel, RunOptions } from "../../cluster/model/model.ts";
+import type { UserRecord } from "../../cluster/paired-runs.ts";
+import type { Simulated } from "../../cluster/simulate.ts";
+import { runModel } from "../../cluster/simulate.ts";
+import type { WarmUp } from "../../cluster/warm-up.ts";
+import type { PluginFactory } from "../../policies/framework/plugin.ts";
+import type { SharedRuns } from "./control-run.ts";
 
 /** A cluster that has reached its horizon, and what it was built from. */
 export interface EndedSimulation {

@@ -6,9 +6,9 @@
  *
  * This module also runs in the browser, so it does not touch files.
  */
-import { present } from "../../base/assert.js";
-import { BadInput } from "../input/bad-input.js";
-import { type JobOutcome, type PoolOptions, runJobs } from "./pool.js";
+import { present } from "../../base/assert.ts";
+import { BadInput } from "../input/bad-input.ts";
+import { type JobOutcome, type PoolOptions, runJobs } from "./pool.ts";
 import {
   type EndedRun,
   heldRun,
@@ -18,11 +18,11 @@ import {
   runKey,
   type Shard,
   startOrder,
-} from "./runs.js";
-import type { Simulation, SimulationKind, SimulationOutputs } from "./task.js";
-import { workOfRuns } from "./work-estimate.js";
-import { USEFUL_WORKERS_MIN, type WorkEstimate } from "./worker-count.js";
-import { errorText } from "./worker-messages.js";
+} from "./runs.ts";
+import type { Simulation, SimulationKind, SimulationOutputs } from "./task.ts";
+import { workOfRuns } from "./work-estimate.ts";
+import { USEFUL_WORKERS_MIN, type WorkEstimate } from "./worker-count.ts";
+import { errorText } from "./worker-messages.ts";
 
 /** Returns a run if it has ended. */
 export type FindRun<Result> = (id: RunId) => EndedRun<Result> | undefined;

@@ -1,5 +1,5 @@
 /** How runs are identified and ordered. A run is one replication of one variant under one policy. */
-import { assert } from "../../base/assert.js";
+import { assert } from "../../base/assert.ts";
 
 /** A run within one variant. Both numbers start at 0. */
 export interface RunIndex {

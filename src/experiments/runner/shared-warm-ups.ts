@@ -1,9 +1,9 @@
 /** Keeps the warm-ups that the next runs of this thread can start from. What is kept never changes a result. */
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import type { Model, PolicyModel, RunOptions, ScenarioModel } from "../../cluster/model/model.js";
-import { roundOf } from "../../cluster/under-policy.js";
-import { canShareWarmUp, WarmUp } from "../../cluster/warm-up.js";
-import type { PluginFactory } from "../../policies/framework/plugin.js";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import type { Model, PolicyModel, RunOptions, ScenarioModel } from "../../cluster/model/model.ts";
+import { roundOf } from "../../cluster/under-policy.ts";
+import { canShareWarmUp, WarmUp } from "../../cluster/warm-up.ts";
+import type { PluginFactory } from "../../policies/framework/plugin.ts";
 
 /** With fewer failures, each worker would simulate a warm-up for a single run. */
 const FAILURES_MIN = 3;

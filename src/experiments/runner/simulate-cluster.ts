@@ -1,16 +1,16 @@
-import { present } from "../../base/assert.js";
-import { withRepairWaits } from "../../base/metrics/repair-waits.js";
-import type { FailureCost, Replication } from "../../base/metrics/replication.js";
-import type { PolicyModel, ScenarioModel } from "../../cluster/model/model.js";
-import { pairedRunsOf, runModel, tablesOf } from "../../cluster/simulate.js";
-import { loadPolicy } from "../../policies/load.js";
-import { registryWith } from "../../policies/registry.js";
-import { withMetricsBeforeFailure } from "./before-failure.js";
-import { sharingControlRuns, withControlRun } from "./control-run.js";
-import { type CostedRun, failureCostOf, withFailureCost } from "./failure-cost.js";
-import type { RunIndex } from "./runs.js";
-import { sharedWarmUp } from "./shared-warm-ups.js";
-import type { JobContext } from "./worker-messages.js";
+import { present } from "../../base/assert.ts";
+import { withRepairWaits } from "../../base/metrics/repair-waits.ts";
+import type { FailureCost, Replication } from "../../base/metrics/replication.ts";
+import type { PolicyModel, ScenarioModel } from "../../cluster/model/model.ts";
+import { pairedRunsOf, runModel, tablesOf } from "../../cluster/simulate.ts";
+import { loadPolicy } from "../../policies/load.ts";
+import { registryWith } from "../../policies/registry.ts";
+import { withMetricsBeforeFailure } from "./before-failure.ts";
+import { sharingControlRuns, withControlRun } from "./control-run.ts";
+import { type CostedRun, failureCostOf, withFailureCost } from "./failure-cost.ts";
+import type { RunIndex } from "./runs.ts";
+import { sharedWarmUp } from "./shared-warm-ups.ts";
+import type { JobContext } from "./worker-messages.ts";
 
 /** Loads the policy's file, if it has one, and simulates one replication of the scenario. */
 export async function simulateCluster(

@@ -2,15 +2,15 @@
  * Executes one run in a worker thread, for any kind of experiment. Each simulator is imported when it is
  * first needed, so an etcd run does not have to load the Kubernetes cluster simulator.
  */
-import { assert, present } from "../../base/assert.js";
-import type { FailureCost, MetricValue, Replication } from "../../base/metrics/replication.js";
-import type { CommitLatency } from "../../cluster/etcd/commit-latency.js";
-import type { Model, ScenarioModel } from "../../cluster/model/model.js";
-import type { EtcdStudyModel } from "../../etcd/standalone/model.js";
-import type { EtcdReplication } from "../../etcd/standalone/results.js";
-import type { CostedRun } from "./failure-cost.js";
-import type { RunIndex } from "./runs.js";
-import { type JobContext, PLAIN_CONTEXT } from "./worker-messages.js";
+import { assert, present } from "../../base/assert.ts";
+import type { FailureCost, MetricValue, Replication } from "../../base/metrics/replication.ts";
+import type { CommitLatency } from "../../cluster/etcd/commit-latency.ts";
+import type { Model, ScenarioModel } from "../../cluster/model/model.ts";
+import type { EtcdStudyModel } from "../../etcd/standalone/model.ts";
+import type { EtcdReplication } from "../../etcd/standalone/results.ts";
+import type { CostedRun } from "./failure-cost.ts";
+import type { RunIndex } from "./runs.ts";
+import { type JobContext, PLAIN_CONTEXT } from "./worker-messages.ts";
 
 /** One variant, as plain data that can be sent to a worker. */
 type AnySimulation =
@@ -58,7 +58,7 @@ export async function runJob(
     case "failureCost":
       return { failureCost: await (await preload()).simulateCost(simulation, run, context) };
     case "etcd": {
-      const { runEtcdVariant } = await import("../../etcd/standalone/run.js");
+      const { runEtcdVariant } = await import("../../etcd/standalone/run.ts");
       return checked(
         await context.blocking(() =>
           runEtcdVariant(simulation.study, 0, run.replication, context.onProgress),
@@ -66,15 +66,15 @@ export async function runJob(
       );
     }
     case "commitLatency": {
-      const { commitLatencies } = await import("../../cluster/etcd/commit-latency.js");
+      const { commitLatencies } = await import("../../cluster/etcd/commit-latency.ts");
       return { latencies: commitLatencies(simulation.model) };
     }
   }
 }
 
 /** Loads the cluster simulator. A worker that is started ahead of its runs calls this while it waits. */
-export function preload(): Promise<typeof import("./simulate-cluster.js")> {
-  return import("./simulate-cluster.js");
+export function preload(): Promise<typeof import("./simulate-cluster.ts")> {
+  return import("./simulate-cluster.ts");
 }
 
 /**

@@ -1,9 +1,9 @@
 /** Estimates the CPU time of runs, in starts of a worker. It decides only how many workers start. */
-import { sumOf } from "../../base/units/lists.js";
-import { MINUTE } from "../../base/units/time.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import type { ScenarioModel } from "../../cluster/model/model.js";
-import { isWorkload, workloadSize } from "../../kube/rules/workload-kinds.js";
+import { sumOf } from "../../base/units/lists.ts";
+import { MINUTE } from "../../base/units/time.ts";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import type { ScenarioModel } from "../../cluster/model/model.ts";
+import { isWorkload, workloadSize } from "../../kube/rules/workload-kinds.ts";
 
 /** A run of up to this length takes about 2 ms for each node and pod, and the start of a worker takes about a second. */
 const [SHORT_RUN_US, OBJECTS_PER_START] = [30 * MINUTE, 500];

@@ -1,6 +1,6 @@
 /** The messages between the pool and its workers, and the interface of the module that a worker runs. */
 import { inspect } from "node:util";
-import type { LivelockError } from "../../engine/simulation.js";
+import type { LivelockError } from "../../engine/simulation.ts";
 
 /** Sent before a worker's first job, and again whenever the jobs' shared data changes. */
 export interface SharedData<Common> {

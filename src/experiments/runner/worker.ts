@@ -1,7 +1,7 @@
 /** What a worker thread of the pool does: it runs one job after another until it is terminated. */
 import type { MessagePort } from "node:worker_threads";
-import { present } from "../../base/assert.js";
-import { importModule } from "../../base/import-module.js";
+import { present } from "../../base/assert.ts";
+import { importModule } from "../../base/import-module.ts";
 import {
   errorText,
   inSteps,
@@ -11,7 +11,7 @@ import {
   PLAIN_CONTEXT,
   type SharedData,
   type TaskModule,
-} from "./worker-messages.js";
+} from "./worker-messages.ts";
 
 type AnyTask = TaskModule<unknown, unknown, unknown>;
 

@@ -4,8 +4,8 @@
  * Each criterion in turn removes the candidates that are clearly worse than the best of those that remain. The
  * requirements come first, so no advantage makes up for failing one. The candidates that remain at the end are tied.
  */
-import type { Verdict } from "../runner/objectives.js";
-import { isClearlyLower } from "./clearly-better.js";
+import type { Verdict } from "../runner/objectives.ts";
+import { isClearlyLower } from "./clearly-better.ts";
 
 export interface Criterion<Candidate, Merit> {
   /** Tells the report what the criterion is about. */

@@ -5,7 +5,7 @@
  * - A single value, such as that of the worst run, has none, so its margin is a fixed fraction.
  * - Prices and counts are exact, and need no margin.
  */
-import { CONFIDENCE, type Difference, studentQuantile } from "./statistics.js";
+import { CONFIDENCE, type Difference, studentQuantile } from "./statistics.ts";
 
 /** Any change also shifts heartbeats, elections and placements, which alters an outage of a minute by about ten seconds. */
 const NOISE_FRACTION = 0.2;

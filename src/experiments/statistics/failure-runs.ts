@@ -3,11 +3,11 @@
  * them. These functions divide the runs, and the statistics over them, by failure.
  */
 
-import { failureNameOf, NORMAL_OPERATION } from "../../base/failures/occurrence-names.js";
-import { type InjectedFailure, isOfStep, type Replication } from "../../base/metrics/replication.js";
-import { listText } from "../../base/words.js";
-import type { Model } from "../../cluster/model/model.js";
-import { type SummaryRow, summaryRow } from "./summary.js";
+import { failureNameOf, NORMAL_OPERATION } from "../../base/failures/occurrence-names.ts";
+import { type InjectedFailure, isOfStep, type Replication } from "../../base/metrics/replication.ts";
+import { listText } from "../../base/words.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { type SummaryRow, summaryRow } from "./summary.ts";
 
 export interface FailureRuns<Run> {
   readonly failure: string;

@@ -2,7 +2,7 @@
  * Finds where the warm-up of a time series ends with MSER-5, the marginal standard error rule on batches of
  * five values (White, Simulation 69, 1997; White, Cobb and Spratt, Winter Simulation Conference 2000).
  */
-import { assert } from "../../base/assert.js";
+import { assert } from "../../base/assert.ts";
 
 const BATCH = 5;
 

@@ -2,13 +2,13 @@
  * Finds the candidates that did less of the work. A policy that leaves pods Pending needs fewer nodes, and one that drops
  * jobs shortens the wait of the others, so neither may win by that.
  */
-import { isJobMetric } from "../../base/metrics/job-metrics.js";
-import type { MetricRef } from "../../base/metrics/ranking.js";
-import type { Criterion } from "./choice.js";
-import { isClearlyLower, testedDifference } from "./clearly-better.js";
-import { hasExactValue, NEGLIGIBLE } from "./ranking.js";
-import { byPair, pairedDifference } from "./statistics.js";
-import type { SummaryRow } from "./summary.js";
+import { isJobMetric } from "../../base/metrics/job-metrics.ts";
+import type { MetricRef } from "../../base/metrics/ranking.ts";
+import type { Criterion } from "./choice.ts";
+import { isClearlyLower, testedDifference } from "./clearly-better.ts";
+import { hasExactValue, NEGLIGIBLE } from "./ranking.ts";
+import { byPair, pairedDifference } from "./statistics.ts";
+import type { SummaryRow } from "./summary.ts";
 
 /** `policy` names the candidate. */
 export type WorkRow = Pick<SummaryRow, "policy" | "metric" | "of" | "mean" | "runs">;

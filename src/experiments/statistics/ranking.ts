@@ -4,13 +4,13 @@
  * Two questions are tested: whether a candidate differs from the baseline, and whether it is behind the best. If the
  * caller ranks by several metrics in order to report whichever differs, the correction covers all of those metrics.
  */
-import { present } from "../../base/assert.js";
-import type { Metric } from "../../base/metrics/metric-table.js";
-import type { RankedDifference, RankedRow, Ranking, Tie } from "../../base/metrics/ranking.js";
-import type { RunValue } from "../../base/metrics/replication.js";
-import { infiniteIn, repairWaitsIn, unrecoveredFirst } from "../../base/metrics/run-values.js";
-import type { Criterion } from "./choice.js";
-import { comparisonsAmong, isClearlyLower, testedDifference } from "./clearly-better.js";
+import { present } from "../../base/assert.ts";
+import type { Metric } from "../../base/metrics/metric-table.ts";
+import type { RankedDifference, RankedRow, Ranking, Tie } from "../../base/metrics/ranking.ts";
+import type { RunValue } from "../../base/metrics/replication.ts";
+import { infiniteIn, repairWaitsIn, unrecoveredFirst } from "../../base/metrics/run-values.ts";
+import type { Criterion } from "./choice.ts";
+import { comparisonsAmong, isClearlyLower, testedDifference } from "./clearly-better.ts";
 import {
   byPair,
   type Difference,
@@ -18,7 +18,7 @@ import {
   pairedDifference,
   pairsNeeded,
   ROUNDING,
-} from "./statistics.js";
+} from "./statistics.ts";
 
 export interface Candidate {
   readonly name: string;

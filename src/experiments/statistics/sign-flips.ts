@@ -5,7 +5,7 @@
  * obtained by flipping their signs. It does not assume a normal distribution. Student's t-test does, and it
  * misses effects when differences are mostly small and occasionally large, as with queueing delays.
  */
-import { RandomStreams } from "../../engine/random.js";
+import { RandomStreams } from "../../engine/random.ts";
 
 /**
  * With up to this many pairs, the test enumerates every combination of signs (at most 2¹⁵ = 32,768, because

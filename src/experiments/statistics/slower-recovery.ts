@@ -5,8 +5,8 @@
  * Each workload is compared by itself. If failures take turns, its longest outage is compared with the baseline's longest,
  * the second with the second, and so on. A failure that no variant survives then hides no other.
  */
-import type { MetricValue } from "../../base/metrics/replication.js";
-import { isClearlyLower, WORST_RTO_RESOLUTION_SECONDS } from "./clearly-better.js";
+import type { MetricValue } from "../../base/metrics/replication.ts";
+import { isClearlyLower, WORST_RTO_RESOLUTION_SECONDS } from "./clearly-better.ts";
 
 export interface Recovery {
   /** The name of the variant. */

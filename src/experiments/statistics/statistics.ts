@@ -5,11 +5,11 @@
  */
 
 import { deviation, max, mean, min } from "d3-array";
-import { assert } from "../../base/assert.js";
-import { quantileSorted } from "../../base/metrics/quantiles.js";
-import type { PartOfFailure, RunValue } from "../../base/metrics/replication.js";
-import { infiniteIn, repairWaitsIn } from "../../base/metrics/run-values.js";
-import { incompleteBeta, normalQuantile } from "../../engine/special-functions.js";
+import { assert } from "../../base/assert.ts";
+import { quantileSorted } from "../../base/metrics/quantiles.ts";
+import type { PartOfFailure, RunValue } from "../../base/metrics/replication.ts";
+import { infiniteIn, repairWaitsIn } from "../../base/metrics/run-values.ts";
+import { incompleteBeta, normalQuantile } from "../../engine/special-functions.ts";
 
 /** The confidence level of all intervals. */
 export const CONFIDENCE = 0.95;

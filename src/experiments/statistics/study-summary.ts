@@ -4,17 +4,17 @@
  * taken from the runs of the failure under which its mean is worst.
  */
 
-import { METRICS } from "../../base/metrics/metric-table.js";
-import type { MetricValue } from "../../base/metrics/replication.js";
-import { boundedBy } from "../../base/objective-subjects.js";
-import type { MetricName, StudyPlan } from "../execution/study-plan.js";
-import { valueIndicesOf } from "../execution/study-plan.js";
-import { coveredRuns } from "../runner/objective-context.js";
-import { rowsByFailure } from "./failure-runs.js";
-import { PENDING_METRIC, WORK_METRICS } from "./placed-work.js";
-import { worstCandidate } from "./ranking.js";
-import { differenceProbability } from "./sign-flips.js";
-import { CONFIDENCE } from "./statistics.js";
+import { METRICS } from "../../base/metrics/metric-table.ts";
+import type { MetricValue } from "../../base/metrics/replication.ts";
+import { boundedBy } from "../../base/objective-subjects.ts";
+import type { MetricName, StudyPlan } from "../execution/study-plan.ts";
+import { valueIndicesOf } from "../execution/study-plan.ts";
+import { coveredRuns } from "../runner/objective-context.ts";
+import { rowsByFailure } from "./failure-runs.ts";
+import { PENDING_METRIC, WORK_METRICS } from "./placed-work.ts";
+import { worstCandidate } from "./ranking.ts";
+import { differenceProbability } from "./sign-flips.ts";
+import { CONFIDENCE } from "./statistics.ts";
 import {
   type Column,
   type ComparisonRow,
@@ -25,7 +25,7 @@ import {
   type SummaryRow,
   summaryRow,
   withoutRuns,
-} from "./summary.js";
+} from "./summary.ts";
 
 export interface VariantRow extends SummaryRow {
   readonly variant: number;

@@ -1,9 +1,9 @@
 /** Summarises replications by policy and metric, and compares each policy with the first. */
 
-import { assert } from "../../base/assert.js";
-import { wholeRunMetric } from "../../base/metrics/before-failure.js";
-import type { MetricValue, Replication, RunValue } from "../../base/metrics/replication.js";
-import { isInfinite } from "../../base/metrics/run-values.js";
+import { assert } from "../../base/assert.ts";
+import { wholeRunMetric } from "../../base/metrics/before-failure.ts";
+import type { MetricValue, Replication, RunValue } from "../../base/metrics/replication.ts";
+import { isInfinite } from "../../base/metrics/run-values.ts";
 import {
   CONFIDENCE,
   type Difference,
@@ -13,7 +13,7 @@ import {
   type SampleStatistics,
   statisticsOf,
   zeroFailureUpper95,
-} from "./statistics.js";
+} from "./statistics.ts";
 
 /** One metric of one policy over its replications. */
 export interface SummaryRow extends SampleStatistics {

@@ -2,7 +2,7 @@
  * Decides whether one policy is less safe than another. Each Service or store is compared by itself, so that one which
  * is always slow hides no other. Only its worst failure counts, because it does not matter which centre that is.
  */
-import { isClearlyLower, WORST_RTO_RESOLUTION_SECONDS } from "./clearly-better.js";
+import { isClearlyLower, WORST_RTO_RESOLUTION_SECONDS } from "./clearly-better.ts";
 
 /** The smallest difference that counts for each measure, the most serious measure first. */
 export const HARM_RESOLUTIONS = {

@@ -1,5 +1,5 @@
 /** Node affinity, pod affinity and topology spread constraints. */
-import type { LabelSelector } from "./metadata.js";
+import type { LabelSelector } from "./metadata.ts";
 
 export interface NodeSelectorRequirement {
   readonly key: string;

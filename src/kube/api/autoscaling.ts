@@ -2,7 +2,7 @@
  * The autoscaling/v2 types as plain data, after API defaulting. Metric targets are in thousandths, as the
  * controller reads them (Quantity.MilliValue, which rounds up).
  */
-import type { LabelSelector, ObjectMeta } from "./metadata.js";
+import type { LabelSelector, ObjectMeta } from "./metadata.ts";
 
 export interface HorizontalPodAutoscaler {
   readonly kind: "HorizontalPodAutoscaler";

@@ -1,5 +1,5 @@
 /** A container, with its ports, resources, probes and hooks. */
-import type { ResourceList } from "./metadata.js";
+import type { ResourceList } from "./metadata.ts";
 
 export interface ContainerPort {
   readonly containerPort: number;

@@ -1,9 +1,9 @@
 /** The objects of Dynamic Resource Allocation (resource.k8s.io), after API defaulting. */
-import type { Quantity } from "../../base/units/quantity.js";
-import type { NodeSelectorTerm } from "./affinity.js";
-import type { ObjectMeta, ResourceList } from "./metadata.js";
-import type { KubernetesObject } from "./objects.js";
-import type { Toleration } from "./tolerations.js";
+import type { Quantity } from "../../base/units/quantity.ts";
+import type { NodeSelectorTerm } from "./affinity.ts";
+import type { ObjectMeta, ResourceList } from "./metadata.ts";
+import type { KubernetesObject } from "./objects.ts";
+import type { Toleration } from "./tolerations.ts";
 
 /** The label by which a node gets the devices that its node pool declares. */
 export const LABEL_DEVICES = "seatrial.dev/devices";

@@ -1,7 +1,7 @@
 /** The objects that decide which pods may be preempted or evicted. */
 
-import type { IntOrPercent } from "./int-or-percent.js";
-import type { LabelSelector, ObjectMeta } from "./metadata.js";
+import type { IntOrPercent } from "./int-or-percent.ts";
+import type { LabelSelector, ObjectMeta } from "./metadata.ts";
 
 export interface PriorityClass {
   readonly kind: "PriorityClass";

@@ -2,7 +2,7 @@
  * Groups of pods that are scheduled together, in the APIs of Kubernetes (scheduling.k8s.io), Volcano and
  * scheduler-plugins.
  */
-import type { LabelSelector, ObjectMeta } from "./metadata.js";
+import type { LabelSelector, ObjectMeta } from "./metadata.ts";
 
 /**
  * A gang of pods that must be scheduled together, selected by the label scheduling.x-k8s.io/pod-group

@@ -1,5 +1,5 @@
 /** The objects of the Gateway API that decide which HTTPRoutes apply to a request. */
-import type { LabelSelector, ObjectMeta } from "./metadata.js";
+import type { LabelSelector, ObjectMeta } from "./metadata.ts";
 
 export interface Gateway {
   readonly kind: "Gateway";

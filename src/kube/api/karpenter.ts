@@ -1,10 +1,10 @@
 /** Karpenter's custom resources (karpenter.sh/v1), after the defaulting of their CustomResourceDefinitions. */
-import type { Micros } from "../../base/units/time.js";
-import type { NodeSelectorRequirement } from "./affinity.js";
-import type { IntOrPercent } from "./int-or-percent.js";
-import type { Labels, ObjectMeta, ResourceList } from "./metadata.js";
-import type { Taint } from "./tolerations.js";
-import { TAINT_KEY_DISRUPTED } from "./well-known.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { NodeSelectorRequirement } from "./affinity.ts";
+import type { IntOrPercent } from "./int-or-percent.ts";
+import type { Labels, ObjectMeta, ResourceList } from "./metadata.ts";
+import type { Taint } from "./tolerations.ts";
+import { TAINT_KEY_DISRUPTED } from "./well-known.ts";
 
 export const LABEL_NODE_POOL = "karpenter.sh/nodepool";
 export const LABEL_CAPACITY_TYPE = "karpenter.sh/capacity-type";

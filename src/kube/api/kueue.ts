@@ -1,8 +1,8 @@
 /** Kueue's objects (kueue.x-k8s.io/v1beta2), with their defaults applied. */
-import type { Quantity } from "../../base/units/quantity.js";
-import type { LabelSelector, Labels, ObjectMeta, ResourceList } from "./metadata.js";
-import type { PodSpec } from "./pods.js";
-import type { Taint, Toleration } from "./tolerations.js";
+import type { Quantity } from "../../base/units/quantity.ts";
+import type { LabelSelector, Labels, ObjectMeta, ResourceList } from "./metadata.ts";
+import type { PodSpec } from "./pods.ts";
+import type { Taint, Toleration } from "./tolerations.ts";
 
 export const LABEL_QUEUE_NAME = "kueue.x-k8s.io/queue-name";
 export const LABEL_WORKLOAD_PRIORITY_CLASS = "kueue.x-k8s.io/priority-class";

@@ -1,4 +1,4 @@
-import { countBelow } from "../../base/units/lists.js";
+import { countBelow } from "../../base/units/lists.ts";
 
 /**
  * An inverted index that maps each label to the positions of the list items that have it. An index key is a

@@ -1,5 +1,5 @@
 /** The objects that say which controller puts a load balancer in front of a Service. */
-import type { ObjectMeta } from "./metadata.js";
+import type { ObjectMeta } from "./metadata.ts";
 
 export interface ControllerClass {
   readonly kind: "IngressClass" | "GatewayClass";

@@ -1,6 +1,6 @@
 /** The service meshes that are simulated, and Istio's routing objects. */
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { Labels, ObjectMeta } from "./metadata.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { Labels, ObjectMeta } from "./metadata.ts";
 
 export type MeshName = "Istio" | "Linkerd";
 

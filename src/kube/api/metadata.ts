@@ -1,5 +1,5 @@
 /** The metav1 types that all Kubernetes objects share. */
-import type { Quantity } from "../../base/units/quantity.js";
+import type { Quantity } from "../../base/units/quantity.ts";
 
 export type Labels = Readonly<Record<string, string>>;
 /** Exact quantities by resource name. */

@@ -1,5 +1,5 @@
 /** Namespaces, and the LimitRanges and ResourceQuotas that apply within them. */
-import type { LabelSelectorRequirement, ObjectMeta, ResourceList } from "./metadata.js";
+import type { LabelSelectorRequirement, ObjectMeta, ResourceList } from "./metadata.ts";
 
 export interface Namespace {
   readonly kind: "Namespace";

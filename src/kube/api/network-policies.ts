@@ -1,5 +1,5 @@
 /** NetworkPolicies (networking.k8s.io). */
-import type { LabelSelector, ObjectMeta } from "./metadata.js";
+import type { LabelSelector, ObjectMeta } from "./metadata.ts";
 
 /** Restricts the traffic to and from the pods that it selects. */
 export interface NetworkPolicy {

@@ -1,8 +1,8 @@
 /** The Node object. */
 
-import type { ObjectMeta, ResourceList } from "./metadata.js";
-import type { Taint } from "./tolerations.js";
-import { LABEL_COMPUTE_TYPE, NODE_GROUP_LABELS } from "./well-known.js";
+import type { ObjectMeta, ResourceList } from "./metadata.ts";
+import type { Taint } from "./tolerations.ts";
+import { LABEL_COMPUTE_TYPE, NODE_GROUP_LABELS } from "./well-known.ts";
 
 export interface ContainerImage {
   readonly names: readonly string[];

@@ -1,19 +1,19 @@
 /** Pods and pod templates, and the helpers for them that several components share. */
 
-import type { PodRejection } from "../../base/metrics/pod-rejection.js";
-import type { Quantity } from "../../base/units/quantity.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { Affinity, PodAffinityTerm, TopologySpreadConstraint } from "./affinity.js";
-import type { Container, LifecycleHandler, ResourceRequirements } from "./containers.js";
-import type { PodResourceClaim } from "./devices.js";
-import type { SchedulingGroup } from "./gangs.js";
-import type { MeshProxy } from "./meshes.js";
-import type { Labels, ObjectMeta, ResourceList } from "./metadata.js";
-import type { PodFault, PodTrouble } from "./pod-faults.js";
-import type { PodSecurity } from "./security.js";
-import type { ClaimTemplate } from "./storage.js";
-import type { Toleration } from "./tolerations.js";
-import { CRITICAL_PRIORITY } from "./well-known.js";
+import type { PodRejection } from "../../base/metrics/pod-rejection.ts";
+import type { Quantity } from "../../base/units/quantity.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { Affinity, PodAffinityTerm, TopologySpreadConstraint } from "./affinity.ts";
+import type { Container, LifecycleHandler, ResourceRequirements } from "./containers.ts";
+import type { PodResourceClaim } from "./devices.ts";
+import type { SchedulingGroup } from "./gangs.ts";
+import type { MeshProxy } from "./meshes.ts";
+import type { Labels, ObjectMeta, ResourceList } from "./metadata.ts";
+import type { PodFault, PodTrouble } from "./pod-faults.ts";
+import type { PodSecurity } from "./security.ts";
+import type { ClaimTemplate } from "./storage.ts";
+import type { Toleration } from "./tolerations.ts";
+import { CRITICAL_PRIORITY } from "./well-known.ts";
 
 /**
  * The in-tree disk types that the scheduler's VolumeRestrictions plugin checks, so that pods on one node do

@@ -1,6 +1,6 @@
 /** What is known about where the volumes of well-known provisioners can be attached. */
-import { driverOf } from "./migrated-volumes.js";
-import type { StorageClass } from "./storage.js";
+import { driverOf } from "./migrated-volumes.ts";
+import type { StorageClass } from "./storage.ts";
 
 /** The CSI drivers of cloud disks, which exist in one zone unless a parameter of their class says otherwise. */
 const ZONAL_DISKS: readonly string[] = [

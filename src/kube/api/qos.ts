@@ -2,9 +2,9 @@
  * Quality of service classes, which decide the order of evictions and OOM kills, and which pods get exclusive
  * cores.
  */
-import { fromWhole } from "../../base/units/quantity.js";
-import type { Container } from "./containers.js";
-import type { PodSpec } from "./pods.js";
+import { fromWhole } from "../../base/units/quantity.ts";
+import type { Container } from "./containers.ts";
+import type { PodSpec } from "./pods.ts";
 
 export type QosClass = "Guaranteed" | "Burstable" | "BestEffort";
 

@@ -1,6 +1,6 @@
 /** Ingresses and HTTPRoutes, in one common form. */
-import type { Canary, ParentReference } from "./gateways.js";
-import type { ObjectMeta } from "./metadata.js";
+import type { Canary, ParentReference } from "./gateways.ts";
+import type { ObjectMeta } from "./metadata.ts";
 
 /** HTTP routing rules, which map requests to Services. */
 export interface RouteObject {

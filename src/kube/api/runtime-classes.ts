@@ -1,7 +1,7 @@
 /** What a RuntimeClass adds to a pod, and whether it gives the pod its own kernel. */
-import type { Labels, ObjectMeta, ResourceList } from "./metadata.js";
-import type { PodSpec } from "./pods.js";
-import type { Toleration } from "./tolerations.js";
+import type { Labels, ObjectMeta, ResourceList } from "./metadata.ts";
+import type { PodSpec } from "./pods.ts";
+import type { Toleration } from "./tolerations.ts";
 
 /** A container runtime configuration, with its overhead and scheduling constraints. */
 export interface RuntimeClass {

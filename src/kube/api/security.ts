@@ -1,5 +1,5 @@
 /** Checks pods against the levels of the Pod Security Standards. */
-import type { PodSpec } from "./pods.js";
+import type { PodSpec } from "./pods.ts";
 
 /** The levels of the Pod Security Standards, from least to most restrictive. */
 export const SECURITY_LEVELS = ["privileged", "baseline", "restricted"] as const;

@@ -1,6 +1,6 @@
-import { LabelIndex } from "./label-index.js";
-import type { Labels } from "./metadata.js";
-import { type LabelsMatcher, labelText, neededLabels } from "./selectors.js";
+import { LabelIndex } from "./label-index.ts";
+import type { Labels } from "./metadata.ts";
+import { type LabelsMatcher, labelText, neededLabels } from "./selectors.ts";
 
 /** An object that selects pods in its namespace, such as a PodDisruptionBudget. */
 export interface NamespacedSelector {

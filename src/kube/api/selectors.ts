@@ -2,7 +2,7 @@
  * Compiles label selectors to predicates, with the semantics of k8s.io/apimachinery/pkg/labels and
  * metav1.LabelSelectorAsSelector.
  */
-import type { LabelSelector, LabelSelectorRequirement, Labels } from "./metadata.js";
+import type { LabelSelector, LabelSelectorRequirement, Labels } from "./metadata.ts";
 
 /** Returns whether a set of labels matches. */
 export type LabelsMatcher = (labels: Labels) => boolean;

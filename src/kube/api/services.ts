@@ -1,5 +1,5 @@
 /** Services and their routing settings. */
-import type { Labels, ObjectMeta } from "./metadata.js";
+import type { Labels, ObjectMeta } from "./metadata.ts";
 
 export interface ServicePort {
   readonly name?: string;

@@ -1,7 +1,7 @@
 /** Persistent volumes, their claims, StorageClasses and the objects of CSI drivers. */
-import type { Quantity } from "../../base/units/quantity.js";
-import type { NodeSelectorTerm } from "./affinity.js";
-import type { LabelSelector, Labels, ObjectMeta } from "./metadata.js";
+import type { Quantity } from "../../base/units/quantity.ts";
+import type { NodeSelectorTerm } from "./affinity.ts";
+import type { LabelSelector, Labels, ObjectMeta } from "./metadata.ts";
 
 export type AccessMode = "ReadWriteOnce" | "ReadOnlyMany" | "ReadWriteMany" | "ReadWriteOncePod";
 export type VolumeMode = "Filesystem" | "Block";

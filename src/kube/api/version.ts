@@ -1,5 +1,5 @@
 /** The Kubernetes releases whose scheduling rules are modelled. */
-import type { KubernetesObject } from "./objects.js";
+import type { KubernetesObject } from "./objects.ts";
 
 /** From oldest to newest. */
 export const KUBERNETES_VERSIONS = ["1.34", "1.35", "1.36"] as const;

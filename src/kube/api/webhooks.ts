@@ -1,5 +1,5 @@
 /** Admission webhooks (admissionregistration.k8s.io). */
-import type { LabelSelector, ObjectMeta } from "./metadata.js";
+import type { LabelSelector, ObjectMeta } from "./metadata.ts";
 
 /** The admission webhooks that the API server calls before it creates or updates objects. */
 export interface WebhookConfiguration {

@@ -1,8 +1,8 @@
 /** The workload kinds, whose controllers create pods from a template, and CronJobs. */
-import type { GangPolicy } from "./gangs.js";
-import type { IntOrPercent } from "./int-or-percent.js";
-import type { LabelSelector, Labels, ObjectMeta } from "./metadata.js";
-import type { PodTemplate } from "./pods.js";
+import type { GangPolicy } from "./gangs.ts";
+import type { IntOrPercent } from "./int-or-percent.ts";
+import type { LabelSelector, Labels, ObjectMeta } from "./metadata.ts";
+import type { PodTemplate } from "./pods.ts";
 
 export interface Deployment {
   readonly kind: "Deployment";

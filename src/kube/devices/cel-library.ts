@@ -3,9 +3,9 @@
  * are useful for selecting devices: quantities, semantic versions and regular expressions.
  */
 import type { Environment } from "@marcbachmann/cel-js";
-import { fromWhole, parseQuantity, type Quantity } from "../../base/units/quantity.js";
-import { compileRe2 } from "./re2.js";
-import { normalizedSemver, parseSemver, Semver } from "./semver.js";
+import { fromWhole, parseQuantity, type Quantity } from "../../base/units/quantity.ts";
+import { compileRe2 } from "./re2.ts";
+import { normalizedSemver, parseSemver, Semver } from "./semver.ts";
 
 export class CelQuantity {
   readonly amount: Quantity;

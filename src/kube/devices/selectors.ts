@@ -1,9 +1,9 @@
 /** Compiles and evaluates the CEL expressions that select devices (k8s.io/dynamic-resource-allocation/cel). */
 import type { ASTNode, Environment } from "@marcbachmann/cel-js";
-import type { Device, DeviceAttribute } from "../api/devices.js";
-import { loadCel } from "../read/lazy-dependencies.js";
-import { addKubernetesLibrary, CelQuantity } from "./cel-library.js";
-import { parseSemver } from "./semver.js";
+import type { Device, DeviceAttribute } from "../api/devices.ts";
+import { loadCel } from "../read/lazy-dependencies.ts";
+import { addKubernetesLibrary, CelQuantity } from "./cel-library.ts";
+import { parseSemver } from "./semver.ts";
 
 /** Whether a device is selected, or the reason why the expression could not be evaluated for it. */
 export type Selection = boolean | { readonly error: string };

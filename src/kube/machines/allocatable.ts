@@ -5,7 +5,7 @@
  * GKE: cloud.google.com/kubernetes-engine/docs/concepts/plan-node-sizes, for node pools created up to 1.36.
  * AKS: learn.microsoft.com/azure/aks/node-resource-reservations, from 1.29.
  */
-import type { MachineType, Provider } from "./catalogue.js";
+import type { MachineType, Provider } from "./catalogue.ts";
 
 export const LABEL_INSTANCE_TYPE = "node.kubernetes.io/instance-type";
 

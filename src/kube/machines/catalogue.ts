@@ -5,9 +5,9 @@
  * stands for the size, the architecture, and then `size=vCPUs/GiB/pods` or `size=vCPUs/GiB/pods/GPUs` for each
  * size. The tables are parsed on first use.
  */
-import { AKS_TYPES } from "./data/aks.js";
-import { EKS_TYPES } from "./data/eks.js";
-import { GKE_TYPES } from "./data/gke.js";
+import { AKS_TYPES } from "./data/aks.ts";
+import { EKS_TYPES } from "./data/eks.ts";
+import { GKE_TYPES } from "./data/gke.ts";
 
 export type Provider = "eks" | "gke" | "aks";
 

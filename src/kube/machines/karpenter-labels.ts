@@ -1,9 +1,9 @@
 /** The labels with which Karpenter's cloud providers describe a machine type, and which NodePools select by. */
 
-import type { Labels } from "../api/metadata.js";
-import { EKS_AUTO_MODE_GROUP } from "../providers/detect.js";
-import { LABEL_INSTANCE_TYPE } from "./allocatable.js";
-import { type MachineType, machineType, type Provider } from "./catalogue.js";
+import type { Labels } from "../api/metadata.ts";
+import { EKS_AUTO_MODE_GROUP } from "../providers/detect.ts";
+import { LABEL_INSTANCE_TYPE } from "./allocatable.ts";
+import { type MachineType, machineType, type Provider } from "./catalogue.ts";
 
 /** How the labels begin that the providers add to Karpenter's WellKnownLabels. A pod may select them in any NodePool. */
 const PROVIDER_LABELS = [

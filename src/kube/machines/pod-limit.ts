@@ -3,8 +3,8 @@
  * type's network interfaces, unless the pool sets it, as with prefix delegation (EKS User Guide, "Assign more IP
  * addresses to Amazon EKS nodes with prefixes").
  */
-import type { Labels } from "../api/metadata.js";
-import type { MachineType } from "./catalogue.js";
+import type { Labels } from "../api/metadata.ts";
+import type { MachineType } from "./catalogue.ts";
 
 /** Returns the limit of a pool with these node labels that sets none. */
 export function defaultPodLimit(type: MachineType, labels: Labels): number {

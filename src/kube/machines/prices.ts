@@ -1,8 +1,8 @@
 /** The user's hourly prices of machine types. Seatrial ships no prices, because they age and differ by contract. */
 
-import type { Assumption } from "../../base/assumption.js";
-import { spotNodesOf } from "../providers/detect.js";
-import { machineType } from "./catalogue.js";
+import type { Assumption } from "../../base/assumption.ts";
+import { spotNodesOf } from "../providers/detect.ts";
+import { machineType } from "./catalogue.ts";
 
 export type CapacityType = "on-demand" | "spot";
 

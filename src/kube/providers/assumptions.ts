@@ -1,10 +1,10 @@
 /** States a provider's timers as assumptions, each with its source. */
-import { durationText } from "../../base/units/duration-text.js";
-import { listText } from "../../base/words.js";
-import type { Labels } from "../api/metadata.js";
-import { repairerOfNode } from "./detect.js";
-import { drainLimitOf, type PooledCluster, type ProviderPool, poolFinder } from "./pools.js";
-import type { NodeRepair, NodeUpgrade, SpotNodes, Timer } from "./table.js";
+import { durationText } from "../../base/units/duration-text.ts";
+import { listText } from "../../base/words.ts";
+import type { Labels } from "../api/metadata.ts";
+import { repairerOfNode } from "./detect.ts";
+import { drainLimitOf, type PooledCluster, type ProviderPool, poolFinder } from "./pools.ts";
+import type { NodeRepair, NodeUpgrade, SpotNodes, Timer } from "./table.ts";
 
 interface LabelledNode {
   readonly labels: Labels;

@@ -1,10 +1,10 @@
 /** Recognises the provider of a cluster and of each of its nodes. A cluster can mix node groups, Karpenter and Fargate. */
-import type { NodePool } from "../api/karpenter.js";
-import type { Labels } from "../api/metadata.js";
-import type { Node } from "../api/nodes.js";
-import { LABEL_COMPUTE_TYPE } from "../api/well-known.js";
-import { controlPlaneNodes, productOf, productOfLabels } from "./products.js";
-import { PROVIDERS, type Provider, type ProviderName, type SpotNodes } from "./table.js";
+import type { NodePool } from "../api/karpenter.ts";
+import type { Labels } from "../api/metadata.ts";
+import type { Node } from "../api/nodes.ts";
+import { LABEL_COMPUTE_TYPE } from "../api/well-known.ts";
+import { controlPlaneNodes, productOf, productOfLabels } from "./products.ts";
+import { PROVIDERS, type Provider, type ProviderName, type SpotNodes } from "./table.ts";
 
 /** The API group of the node classes of EKS Auto Mode, which is also the prefix of its labels. */
 export const EKS_AUTO_MODE_GROUP = "eks.amazonaws.com";

@@ -1,12 +1,12 @@
 /** Applies the table of providers to a pool of nodes, which is what a provider upgrades together. */
-import type { Micros } from "../../base/units/time.js";
-import { type IntOrPercent, resolveIntOrPercent } from "../api/int-or-percent.js";
-import { LABEL_NODE_POOL, type NodePool } from "../api/karpenter.js";
-import type { Labels } from "../api/metadata.js";
-import type { KubernetesObject } from "../api/objects.js";
-import { LABEL_ZONE, NODE_GROUP_LABELS } from "../api/well-known.js";
-import { providerOfNode } from "./detect.js";
-import { type NodeUpgrade, PROVIDERS, type Provider, type ProviderName } from "./table.js";
+import type { Micros } from "../../base/units/time.ts";
+import { type IntOrPercent, resolveIntOrPercent } from "../api/int-or-percent.ts";
+import { LABEL_NODE_POOL, type NodePool } from "../api/karpenter.ts";
+import type { Labels } from "../api/metadata.ts";
+import type { KubernetesObject } from "../api/objects.ts";
+import { LABEL_ZONE, NODE_GROUP_LABELS } from "../api/well-known.ts";
+import { providerOfNode } from "./detect.ts";
+import { type NodeUpgrade, PROVIDERS, type Provider, type ProviderName } from "./table.ts";
 
 export interface ProviderPool {
   /** Equal for the nodes of one pool. */

@@ -1,7 +1,7 @@
 /** Recognises managed services and distributions of Kubernetes by their Node objects. */
-import type { Labels } from "../api/metadata.js";
-import type { Node } from "../api/nodes.js";
-import type { ProviderName } from "./table.js";
+import type { Labels } from "../api/metadata.ts";
+import type { Node } from "../api/nodes.ts";
+import type { ProviderName } from "./table.ts";
 
 const ROLE = "node-role.kubernetes.io/";
 /** kubeadm used `master` before 1.20 and OpenShift still does. RKE 1 writes `controlplane`. */

@@ -2,8 +2,8 @@
  * What each provider does with its nodes by default. None of this was measured on a cloud: each value is read from the
  * page or the source file that it names, or it is an estimate from what that page says.
  */
-import { HOUR, MINUTE, type Micros, SECOND } from "../../base/units/time.js";
-import type { Labels } from "../api/metadata.js";
+import { HOUR, MINUTE, type Micros, SECOND } from "../../base/units/time.ts";
+import type { Labels } from "../api/metadata.ts";
 
 export const PROVIDER_NAMES = [
   "self-managed",

@@ -2,9 +2,9 @@
  * Knows the built-in API groups and their kinds. That tells a custom resource, which may have any kind, from a misspelled kind
  * or a wrong apiVersion, which is an error as it is for kubectl.
  */
-import { closestOf } from "../../base/spelling.js";
-import type { Field } from "./field.js";
-import { isHarmless } from "./harmless-kinds.js";
+import { closestOf } from "../../base/spelling.ts";
+import type { Field } from "./field.ts";
+import { isHarmless } from "./harmless-kinds.ts";
 
 interface ApiGroup {
   readonly version: string;

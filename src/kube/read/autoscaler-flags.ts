@@ -1,5 +1,5 @@
 /** Reads the flags of the Cluster Autoscaler that can decide a result (cluster-autoscaler/config/flags). */
-import { flagValues } from "./command-flags.js";
+import { flagValues } from "./command-flags.ts";
 
 /** These flags have a field below `autoscaling.nodes`. */
 export const AUTOSCALER_FIELD_FLAGS = {

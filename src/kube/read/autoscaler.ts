@@ -2,9 +2,9 @@
  * Applies a HorizontalPodAutoscaler's minReplicas and maxReplicas to its target when manifests are read.
  * These bounds hold regardless of the load.
  */
-import type { HorizontalPodAutoscalerSpec } from "../api/autoscaling.js";
-import type { KubernetesObject } from "../api/objects.js";
-import { isScalable } from "../rules/workload-kinds.js";
+import type { HorizontalPodAutoscalerSpec } from "../api/autoscaling.ts";
+import type { KubernetesObject } from "../api/objects.ts";
+import { isScalable } from "../rules/workload-kinds.ts";
 
 /**
  * Returns the target with its replicas clamped to the autoscaler's range, which a real autoscaler does within

@@ -3,21 +3,21 @@
  * Workload), so they are looked up by group and kind, and one manifest may give any number of objects.
  */
 
-import type { KubernetesObject } from "../api/objects.js";
-import { groupOf } from "./api-groups.js";
-import { itemsOf } from "./api-rules/rule.js";
-import type { Field } from "./field.js";
-import { readNativePodGroup, readNativeWorkload } from "./kinds/gangs.js";
+import type { KubernetesObject } from "../api/objects.ts";
+import { groupOf } from "./api-groups.ts";
+import { itemsOf } from "./api-rules/rule.ts";
+import type { Field } from "./field.ts";
+import { readNativePodGroup, readNativeWorkload } from "./kinds/gangs.ts";
 import {
   readClusterQueue,
   readCohort,
   readLocalQueue,
   readResourceFlavor,
   readWorkloadPriorityClass,
-} from "./kinds/kueue.js";
-import { readKueueConfiguration } from "./kinds/kueue-configuration.js";
-import { readKueueWorkload } from "./kinds/kueue-workload.js";
-import { readHyperNode, readVolcanoJob, readVolcanoPodGroup } from "./kinds/volcano.js";
+} from "./kinds/kueue.ts";
+import { readKueueConfiguration } from "./kinds/kueue-configuration.ts";
+import { readKueueWorkload } from "./kinds/kueue-workload.ts";
+import { readHyperNode, readVolcanoJob, readVolcanoPodGroup } from "./kinds/volcano.ts";
 
 export interface BatchKind {
   readonly group: string;

@@ -1,7 +1,7 @@
 /** Gives each Ingress and Gateway the controller of its class, which may be in a later file. */
-import type { ControllerClass } from "../api/load-balancers.js";
-import { readIngress } from "./kinds/routes.js";
-import type { ReadObject } from "./operators/custom-resources.js";
+import type { ControllerClass } from "../api/load-balancers.ts";
+import { readIngress } from "./kinds/routes.ts";
+import type { ReadObject } from "./operators/custom-resources.ts";
 
 export function resolveClasses(all: readonly ReadObject[]): void {
   const classes = all.flatMap(({ object }) =>

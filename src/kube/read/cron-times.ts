@@ -6,9 +6,9 @@
  * change. Usually a skipped local time does not fire and a repeated one fires twice. Where the clocks change at midnight
  * (America/Santiago) or by half an hour (Australia/Lord_Howe), the steps can also miss or add a run on that day.
  */
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { type CronInterval, type CronSchedule, parseCron } from "./cron.js";
-import { fromLocalTime, type TimeZone, toLocalTime, UTC } from "./time-zones.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { type CronInterval, type CronSchedule, parseCron } from "./cron.ts";
+import { fromLocalTime, type TimeZone, toLocalTime, UTC } from "./time-zones.ts";
 
 const MINUTE_SECONDS = 60;
 const HOUR_SECONDS = 3_600;

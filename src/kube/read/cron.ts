@@ -1,6 +1,6 @@
 /** Parses the schedule of a CronJob like robfig/cron v3, which the CronJob controller uses: five fields, or an `@` macro. */
 
-import { MINUTE, parseCompactDuration, SECOND } from "../../base/units/time.js";
+import { MINUTE, parseCompactDuration, SECOND } from "../../base/units/time.ts";
 
 /** Describes a valid schedule in error messages. */
 export const CRON_EXPECTED =

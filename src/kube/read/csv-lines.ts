@@ -5,7 +5,7 @@
  * same cells about four times as fast. Working line by line keeps line numbers exact, and keeps a stray quote from
  * swallowing the rest of a file.
  */
-import { loadCsvParse } from "./lazy-dependencies.js";
+import { loadCsvParse } from "./lazy-dependencies.ts";
 
 interface CsvOptions {
   /** Whether whitespace outside quotes is removed from a line that contains a quote. The default is true. */

@@ -3,16 +3,16 @@
  * quoted cells, a title above the header, blank rows and locale-specific number formats. Errors are collected
  * with their line numbers.
  */
-import { assert } from "../../base/assert.js";
-import { BREAK_IN_CELL, fromTextCell } from "../../base/csv-text.js";
-import { closestOf } from "../../base/spelling.js";
-import { REPLACEMENT_CHARACTER, undecodedMessage, withoutFence } from "../../base/units/text.js";
-import { halfWidth } from "./chinese-cells.js";
-import { CsvLines, parseCsvRecord } from "./csv-lines.js";
-import { decimalMarkOf, type NumberFormat, parseAmount, parseCount } from "./csv-numbers.js";
-import { Problems } from "./problems.js";
-import { refuseWorkbook } from "./workbooks.js";
-import { lineAndColumn } from "./yaml-parts.js";
+import { assert } from "../../base/assert.ts";
+import { BREAK_IN_CELL, fromTextCell } from "../../base/csv-text.ts";
+import { closestOf } from "../../base/spelling.ts";
+import { REPLACEMENT_CHARACTER, undecodedMessage, withoutFence } from "../../base/units/text.ts";
+import { halfWidth } from "./chinese-cells.ts";
+import { CsvLines, parseCsvRecord } from "./csv-lines.ts";
+import { decimalMarkOf, type NumberFormat, parseAmount, parseCount } from "./csv-numbers.ts";
+import { Problems } from "./problems.ts";
+import { refuseWorkbook } from "./workbooks.ts";
+import { lineAndColumn } from "./yaml-parts.ts";
 
 /** One row of a table. Reading an invalid cell reports an error, sets `ok` to false and returns 0 or "". */
 export class CsvRow {

@@ -1,5 +1,5 @@
 /** Recognises the files that are encrypted as a whole, so that not even their keys can be read. */
-import { decodeText } from "../../base/units/text.js";
+import { decodeText } from "../../base/units/text.ts";
 
 const TOOLS = [
   { header: "\0GITCRYPT\0", name: "git-crypt", command: "git-crypt unlock" },

@@ -4,15 +4,15 @@
  * file finds all of its errors.
  */
 
-import { type Problem, severityFor } from "../../base/problem.js";
-import { closestOf } from "../../base/spelling.js";
-import { isMapping, valueAt } from "../../base/units/plain-data.js";
-import { parseQuantity, QUANTITY_EXPECTED, type Quantity } from "../../base/units/quantity.js";
-import { qualifiesEveryVerdict, type WarningKind } from "../../base/warnings.js";
-import { omissionAt } from "./omissions.js";
-import { OnlyWarnings, Problems, withoutDuplicates } from "./problems.js";
-import { isEncryptedValue } from "./sops.js";
-import type { YamlDocument, YamlPath } from "./yaml-document.js";
+import { type Problem, severityFor } from "../../base/problem.ts";
+import { closestOf } from "../../base/spelling.ts";
+import { isMapping, valueAt } from "../../base/units/plain-data.ts";
+import { parseQuantity, QUANTITY_EXPECTED, type Quantity } from "../../base/units/quantity.ts";
+import { qualifiesEveryVerdict, type WarningKind } from "../../base/warnings.ts";
+import { omissionAt } from "./omissions.ts";
+import { OnlyWarnings, Problems, withoutDuplicates } from "./problems.ts";
+import { isEncryptedValue } from "./sops.ts";
+import type { YamlDocument, YamlPath } from "./yaml-document.ts";
 
 /** The document that is being read, and the collector for its problems. */
 export interface FieldSource {

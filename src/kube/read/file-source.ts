@@ -1,6 +1,6 @@
 /** Access to input files, whether they are on a disk or in memory. */
-import type { WarningKind } from "../../base/warnings.js";
-import type { YamlDocument, YamlPath } from "./yaml-document.js";
+import type { WarningKind } from "../../base/warnings.ts";
+import type { YamlDocument, YamlPath } from "./yaml-document.ts";
 
 /**
  * Reads files by their "/"-separated path. A missing file or folder gives undefined instead of an exception.

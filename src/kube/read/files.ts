@@ -12,20 +12,20 @@ import {
   statSync,
 } from "node:fs";
 import nodePath from "node:path";
-import { FILE_BYTES_MAX } from "../../base/file-limit.js";
-import { asUtf8, decodeText, isUtf16, UTF16_MARK_BYTES } from "../../base/units/text.js";
-import type { ByteRange, FileSource } from "./file-source.js";
-import { loadPicomatch } from "./lazy-dependencies.js";
-import type { Problems } from "./problems.js";
+import { FILE_BYTES_MAX } from "../../base/file-limit.ts";
+import { asUtf8, decodeText, isUtf16, UTF16_MARK_BYTES } from "../../base/units/text.ts";
+import type { ByteRange, FileSource } from "./file-source.ts";
+import { loadPicomatch } from "./lazy-dependencies.ts";
+import type { Problems } from "./problems.ts";
 import {
   type AdviseOnSource,
   detectManifestSource,
   howToRender,
   isKustomization,
   type ManifestSource,
-} from "./unrendered-sources.js";
+} from "./unrendered-sources.ts";
 
-export type { ByteRange, FileSource } from "./file-source.js";
+export type { ByteRange, FileSource } from "./file-source.ts";
 
 /**
  * Returns a FileSource for the file system. Relative paths are resolved against `base`. A file above the size limit cannot be

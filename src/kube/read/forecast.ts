@@ -1,8 +1,8 @@
 /** Reads a forecast of the load from a table: one row for each month, starting with today, in any unit. */
-import { type CalendarMonth, hasYear, monthReadings, monthText } from "../../base/units/calendar.js";
-import { type CsvRow, firstColumnOf, HEAD_LENGTH, missingColumns, readCsv, TYPED_CELLS } from "./csv.js";
-import type { Problems } from "./problems.js";
-import { type EncodingOption, type TableContent, type TableKind, tableText } from "./table-file.js";
+import { type CalendarMonth, hasYear, monthReadings, monthText } from "../../base/units/calendar.ts";
+import { type CsvRow, firstColumnOf, HEAD_LENGTH, missingColumns, readCsv, TYPED_CELLS } from "./csv.ts";
+import type { Problems } from "./problems.ts";
+import { type EncodingOption, type TableContent, type TableKind, tableText } from "./table-file.ts";
 
 export interface Forecast {
   /** The month of the second row, which is month 1 of a plan. It is undefined if the rows are numbered. */

@@ -2,9 +2,9 @@
  * Finds the uses of features that are behind a feature gate. A cluster that stores such an object has the gate
  * switched on, so the feature is simulated whatever the Kubernetes version is, and a note says so.
  */
-import type { KubernetesObject } from "../api/objects.js";
-import { itemsOf } from "./api-rules/rule.js";
-import type { Field } from "./field.js";
+import type { KubernetesObject } from "../api/objects.ts";
+import { itemsOf } from "./api-rules/rule.ts";
+import type { Field } from "./field.ts";
 
 interface GatedFeature {
   readonly gate: string;

@@ -2,12 +2,12 @@
  * Collects the objects and fields that are not simulated, and turns them into few warnings. Whatever may change the results
  * gets one warning, at its first occurrence. The objects of harmless kinds are counted in a single warning.
  */
-import type { Omission, OmissionType, Problem } from "../../base/problem.js";
-import type { Field } from "./field.js";
-import { omissionAt, passesStrict, topicOf } from "./omissions.js";
-import { formatProblem, type Problems } from "./problems.js";
-import type { ReadOptions } from "./read-options.js";
-import { effectOf } from "./unmodelled.js";
+import type { Omission, OmissionType, Problem } from "../../base/problem.ts";
+import type { Field } from "./field.ts";
+import { omissionAt, passesStrict, topicOf } from "./omissions.ts";
+import { formatProblem, type Problems } from "./problems.ts";
+import type { ReadOptions } from "./read-options.ts";
+import { effectOf } from "./unmodelled.ts";
 
 /** The places to which one warning applies. */
 interface Occurrences {

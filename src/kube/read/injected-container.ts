@@ -1,8 +1,8 @@
 /** Builds the container that a webhook injects, with the resources that the pod's annotations set. */
-import { parseQuantity } from "../../base/units/quantity.js";
-import type { Container, ResourceRequirements } from "../api/containers.js";
-import type { InjectedSidecar } from "../api/meshes.js";
-import type { Labels, ResourceList } from "../api/metadata.js";
+import { parseQuantity } from "../../base/units/quantity.ts";
+import type { Container, ResourceRequirements } from "../api/containers.ts";
+import type { InjectedSidecar } from "../api/meshes.ts";
+import type { Labels, ResourceList } from "../api/metadata.ts";
 
 /** `written` is a container of the pod that customises the injected one. */
 export function injectedContainer(

@@ -2,8 +2,8 @@
  * Recognises the objects that `helm template` prints although they are no part of a running release. Sources:
  * https://helm.sh/docs/topics/charts_hooks/ and Argo CD's documentation of resource hooks.
  */
-import { DURATION_ANNOTATION } from "../api/well-known.js";
-import type { Field } from "./field.js";
+import { DURATION_ANNOTATION } from "../api/well-known.ts";
+import type { Field } from "./field.ts";
 
 /** The hooks that `helm install` and `helm upgrade` run. */
 const RELEASE_HOOK = /install|upgrade/;

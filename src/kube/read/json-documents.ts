@@ -2,16 +2,16 @@
  * Reads the documents of a file. Large JSON is streamed, while YAML and small JSON are read as one string.
  */
 
-import { FILE_BYTES_MAX, FILE_LIMIT } from "../../base/file-limit.js";
-import { decodeChunks, decodeText } from "../../base/units/text.js";
-import { completedCopy, isReducedCopy } from "../../migration/reduced-copy.js";
-import type { FileSource } from "./files.js";
-import { readJsonStream } from "./json-stream.js";
-import { Problems } from "./problems.js";
-import { withReleaseNamespaces } from "./release-namespace.js";
-import { isUndecodedError } from "./undecoded.js";
-import type { YamlDocument } from "./yaml-document.js";
-import { readManifestYaml } from "./yaml-reader.js";
+import { FILE_BYTES_MAX, FILE_LIMIT } from "../../base/file-limit.ts";
+import { decodeChunks, decodeText } from "../../base/units/text.ts";
+import { completedCopy, isReducedCopy } from "../../migration/reduced-copy.ts";
+import type { FileSource } from "./files.ts";
+import { readJsonStream } from "./json-stream.ts";
+import { Problems } from "./problems.ts";
+import { withReleaseNamespaces } from "./release-namespace.ts";
+import { isUndecodedError } from "./undecoded.ts";
+import type { YamlDocument } from "./yaml-document.ts";
+import { readManifestYaml } from "./yaml-reader.ts";
 
 /** A JSON file of at least this many bytes is streamed. A smaller file is parsed as one string. */
 const STREAMED_LENGTH_MIN = 20_000_000;

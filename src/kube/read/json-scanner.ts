@@ -3,7 +3,7 @@
  * current value in memory. It can work on bytes, because no byte of a multi-byte UTF-8 character equals one
  * of JSON's punctuation characters.
  */
-import { findJsonError } from "./json-locator.js";
+import { findJsonError } from "./json-locator.ts";
 
 /** The position at which a value starts. */
 export interface JsonPosition {

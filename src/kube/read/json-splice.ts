@@ -5,9 +5,9 @@
  * text of its unchanged entries and the white space between them. A new value gets the file's indentation, or stays on one line
  * if its parent is on one. For example, a second replica changes only the `1` in `"replicas": 1`.
  */
-import { present } from "../../base/assert.js";
-import { isDeepEqual, isMapping, valueAt } from "../../base/units/plain-data.js";
-import { isFilledCollection } from "./yaml-layout.js";
+import { present } from "../../base/assert.ts";
+import { isDeepEqual, isMapping, valueAt } from "../../base/units/plain-data.ts";
+import { isFilledCollection } from "./yaml-layout.ts";
 
 interface JsonNode {
   readonly start: number;

@@ -4,9 +4,9 @@
  * concatenated documents such as JSON Lines. The reader keeps only the current object in memory.
  */
 
-import { REPLACEMENT_CHARACTER, undecodedMessage } from "../../base/units/text.js";
-import { formatPath } from "./field.js";
-import { findJsonError, JsonLocator } from "./json-locator.js";
+import { REPLACEMENT_CHARACTER, undecodedMessage } from "../../base/units/text.ts";
+import { formatPath } from "./field.ts";
+import { findJsonError, JsonLocator } from "./json-locator.ts";
 import {
   CLOSE_LIST,
   CLOSE_OBJECT,
@@ -19,10 +19,10 @@ import {
   OPEN_OBJECT,
   QUOTE,
   type ScannedValue,
-} from "./json-scanner.js";
-import type { Problems } from "./problems.js";
-import type { ListItemContext, YamlDocument, YamlPath } from "./yaml-document.js";
-import { lineAndColumn, type Position } from "./yaml-parts.js";
+} from "./json-scanner.ts";
+import type { Problems } from "./problems.ts";
+import type { ListItemContext, YamlDocument, YamlPath } from "./yaml-document.ts";
+import { lineAndColumn, type Position } from "./yaml-parts.ts";
 
 export interface JsonStreamOptions {
   /** An object of up to this many bytes is parsed at once. A longer list is read item by item. */

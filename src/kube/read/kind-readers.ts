@@ -1,32 +1,32 @@
 /** The table of modelled kinds, with the API group and the reader of each. */
 
-import type { BatchObject, KubernetesObject } from "../api/objects.js";
-import type { WorkloadObject } from "../api/workloads.js";
-import { WORKLOAD_KINDS } from "../rules/workload-kinds.js";
-import { groupOf } from "./api-groups.js";
-import { BATCH_KINDS, type BatchKind, MIN_RESOURCES } from "./batch-kinds.js";
-import type { Field } from "./field.js";
-import { readHorizontalPodAutoscaler } from "./kinds/autoscaling.js";
+import type { BatchObject, KubernetesObject } from "../api/objects.ts";
+import type { WorkloadObject } from "../api/workloads.ts";
+import { WORKLOAD_KINDS } from "../rules/workload-kinds.ts";
+import { groupOf } from "./api-groups.ts";
+import { BATCH_KINDS, type BatchKind, MIN_RESOURCES } from "./batch-kinds.ts";
+import type { Field } from "./field.ts";
+import { readHorizontalPodAutoscaler } from "./kinds/autoscaling.ts";
 import {
   readNamespace,
   readNode,
   readPodDisruptionBudget,
   readPriorityClass,
   readService,
-} from "./kinds/cluster.js";
-import { readCronJob } from "./kinds/cron-job.js";
-import { readResourceClaim, readResourceClaimTemplate } from "./kinds/device-claims.js";
-import { readDeviceClass, readResourceSlice } from "./kinds/devices.js";
-import { readGateway, readReferenceGrant } from "./kinds/gateways.js";
-import { readDestinationRule, readVirtualService } from "./kinds/istio.js";
-import { readNodeClaim, readNodePool } from "./kinds/karpenter.js";
-import { readLimitRange, readResourceQuota } from "./kinds/limits.js";
-import { readControllerClass, readTargetGroupBinding } from "./kinds/load-balancers.js";
-import { readNetworkPolicy } from "./kinds/network-policy.js";
-import { readPod } from "./kinds/pod.js";
-import { readPodGroup } from "./kinds/pod-group.js";
-import { readHttpRoute, readIngress } from "./kinds/routes.js";
-import { readRuntimeClass } from "./kinds/runtime-class.js";
+} from "./kinds/cluster.ts";
+import { readCronJob } from "./kinds/cron-job.ts";
+import { readResourceClaim, readResourceClaimTemplate } from "./kinds/device-claims.ts";
+import { readDeviceClass, readResourceSlice } from "./kinds/devices.ts";
+import { readGateway, readReferenceGrant } from "./kinds/gateways.ts";
+import { readDestinationRule, readVirtualService } from "./kinds/istio.ts";
+import { readNodeClaim, readNodePool } from "./kinds/karpenter.ts";
+import { readLimitRange, readResourceQuota } from "./kinds/limits.ts";
+import { readControllerClass, readTargetGroupBinding } from "./kinds/load-balancers.ts";
+import { readNetworkPolicy } from "./kinds/network-policy.ts";
+import { readPod } from "./kinds/pod.ts";
+import { readPodGroup } from "./kinds/pod-group.ts";
+import { readHttpRoute, readIngress } from "./kinds/routes.ts";
+import { readRuntimeClass } from "./kinds/runtime-class.ts";
 import {
   readCSIDriver,
   readCSINode,
@@ -35,9 +35,9 @@ import {
   readPersistentVolumeClaim,
   readStorageClass,
   readVolumeAttachment,
-} from "./kinds/volumes.js";
-import { readWebhookConfiguration } from "./kinds/webhooks.js";
-import type { ReadOptions } from "./read-options.js";
+} from "./kinds/volumes.ts";
+import { readWebhookConfiguration } from "./kinds/webhooks.ts";
+import type { ReadOptions } from "./read-options.ts";
 
 type Reader = (object: Field, options: ReadOptions) => KubernetesObject;
 

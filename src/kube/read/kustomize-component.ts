@@ -1,4 +1,4 @@
-import { writeYaml } from "./yaml.js";
+import { writeYaml } from "./yaml.ts";
 
 /** Returns the kustomization.yaml of a kustomize component that adds the files `resources` and applies `patches`. */
 export function componentYaml(resources: readonly string[], patches: readonly object[]): string {

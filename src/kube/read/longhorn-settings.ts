@@ -1,10 +1,10 @@
 /** Reads Longhorn's global settings. Source: "Customizing Default Settings" in Longhorn's documentation. */
 
-import { valueAt } from "../../base/units/plain-data.js";
-import { LONGHORN_DELETION_POLICIES, type LonghornSettings } from "../api/storage.js";
-import { groupOf } from "./api-groups.js";
-import { Problems } from "./problems.js";
-import { readYaml } from "./yaml-reader.js";
+import { valueAt } from "../../base/units/plain-data.ts";
+import { LONGHORN_DELETION_POLICIES, type LonghornSettings } from "../api/storage.ts";
+import { groupOf } from "./api-groups.ts";
+import { Problems } from "./problems.ts";
+import { readYaml } from "./yaml-reader.ts";
 
 /** The name of each setting, by its key in the `defaultSettings` of the Helm chart. */
 export const LONGHORN_NAMES = {

@@ -3,40 +3,40 @@
  * errors.
  */
 
-import type { Problem } from "../../base/problem.js";
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import { isMeshObject } from "../api/meshes.js";
-import type { KubernetesObject } from "../api/objects.js";
-import { reportKindTypo } from "./api-groups.js";
-import { checkObject } from "./api-rules/check.js";
-import { clampReplicas } from "./autoscaler.js";
-import { type BatchKind, batchKindOf, unmodelledFieldsOf } from "./batch-kinds.js";
-import { resolveClasses } from "./controller-classes.js";
-import { Field, formatPath } from "./field.js";
-import type { FileSource } from "./files.js";
-import { GatedFeatures } from "./gated-features.js";
-import { IgnoredObjects } from "./ignored-objects.js";
-import { SETUP_JOB, transientKindOf } from "./install-hooks.js";
-import { readDocuments } from "./json-documents.js";
-import { isModelled, KINDS } from "./kind-readers.js";
-import { isNodePatch } from "./kinds/cluster.js";
-import { hasDurationAnnotation } from "./kinds/cron-job.js";
-import { hasLonghornSettings, longhornSettingsIn } from "./longhorn-settings.js";
-import { checkNodePorts } from "./node-ports.js";
-import { CustomResources, type ObjectStore, type ReadObject } from "./operators/custom-resources.js";
-import { checkPodLimits } from "./pod-limits.js";
-import { Problems } from "./problems.js";
-import { unmodelledQueueFields } from "./queue-labels.js";
-import type { ReadOptions } from "./read-options.js";
-import { reducedManifest } from "./reduce/reduce.js";
-import { warnOfSharedClaims } from "./shared-claims.js";
-import { SIMULATION_LIMITS } from "./size-limits.js";
-import { holdsOnlyData, isEncryptedValue, SOPS_ADVICE } from "./sops.js";
-import { withCheckedStamp } from "./template-stamp.js";
-import { deployedFiles } from "./unlisted-files.js";
-import { noteUnmodelledFields } from "./unmodelled-fields.js";
-import { readOrLeaveOut } from "./unreadable.js";
-import type { ListItemContext, YamlDocument, YamlPath } from "./yaml-document.js";
+import type { Problem } from "../../base/problem.ts";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import { isMeshObject } from "../api/meshes.ts";
+import type { KubernetesObject } from "../api/objects.ts";
+import { reportKindTypo } from "./api-groups.ts";
+import { checkObject } from "./api-rules/check.ts";
+import { clampReplicas } from "./autoscaler.ts";
+import { type BatchKind, batchKindOf, unmodelledFieldsOf } from "./batch-kinds.ts";
+import { resolveClasses } from "./controller-classes.ts";
+import { Field, formatPath } from "./field.ts";
+import type { FileSource } from "./files.ts";
+import { GatedFeatures } from "./gated-features.ts";
+import { IgnoredObjects } from "./ignored-objects.ts";
+import { SETUP_JOB, transientKindOf } from "./install-hooks.ts";
+import { readDocuments } from "./json-documents.ts";
+import { isModelled, KINDS } from "./kind-readers.ts";
+import { isNodePatch } from "./kinds/cluster.ts";
+import { hasDurationAnnotation } from "./kinds/cron-job.ts";
+import { hasLonghornSettings, longhornSettingsIn } from "./longhorn-settings.ts";
+import { checkNodePorts } from "./node-ports.ts";
+import { CustomResources, type ObjectStore, type ReadObject } from "./operators/custom-resources.ts";
+import { checkPodLimits } from "./pod-limits.ts";
+import { Problems } from "./problems.ts";
+import { unmodelledQueueFields } from "./queue-labels.ts";
+import type { ReadOptions } from "./read-options.ts";
+import { reducedManifest } from "./reduce/reduce.ts";
+import { warnOfSharedClaims } from "./shared-claims.ts";
+import { SIMULATION_LIMITS } from "./size-limits.ts";
+import { holdsOnlyData, isEncryptedValue, SOPS_ADVICE } from "./sops.ts";
+import { withCheckedStamp } from "./template-stamp.ts";
+import { deployedFiles } from "./unlisted-files.ts";
+import { noteUnmodelledFields } from "./unmodelled-fields.ts";
+import { readOrLeaveOut } from "./unreadable.ts";
+import type { ListItemContext, YamlDocument, YamlPath } from "./yaml-document.ts";
 
 /**
  * Reads the objects in files, folders (recursively) and globs. The files of each path are read in bytewise

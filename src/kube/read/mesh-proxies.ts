@@ -3,8 +3,8 @@
  * template that has the proxy already keeps it. In both cases, `meshProxy` says how the proxy starts and stops.
  * Dapr's sidecar is added here too, so that every command sees the same pods.
  */
-import { parseCompactDuration, SECOND } from "../../base/units/time.js";
-import type { Container, Probe } from "../api/containers.js";
+import { parseCompactDuration, SECOND } from "../../base/units/time.ts";
+import type { Container, Probe } from "../api/containers.ts";
 import {
   ISTIO_INJECT,
   ISTIO_PROXY_CONFIG,
@@ -12,15 +12,15 @@ import {
   type Mesh,
   type MeshName,
   type MeshProxy,
-} from "../api/meshes.js";
-import type { Labels, ObjectMeta } from "../api/metadata.js";
-import type { KubernetesObject } from "../api/objects.js";
-import { isSidecar, type PodSpec, type PodTemplate, preStopSeconds } from "../api/pods.js";
-import { minorOf } from "../api/version.js";
-import { isWorkload, podSpecOf } from "../rules/workload-kinds.js";
-import { withDaprSidecar } from "./dapr-sidecar.js";
-import { injectedContainer } from "./injected-container.js";
-import { istioProxyConfig } from "./proxy-config.js";
+} from "../api/meshes.ts";
+import type { Labels, ObjectMeta } from "../api/metadata.ts";
+import type { KubernetesObject } from "../api/objects.ts";
+import { isSidecar, type PodSpec, type PodTemplate, preStopSeconds } from "../api/pods.ts";
+import { minorOf } from "../api/version.ts";
+import { isWorkload, podSpecOf } from "../rules/workload-kinds.ts";
+import { withDaprSidecar } from "./dapr-sidecar.ts";
+import { injectedContainer } from "./injected-container.ts";
+import { istioProxyConfig } from "./proxy-config.ts";
 
 /** Istio injects a native sidecar only if every kubelet has this version (DetectNativeSidecar in pkg/kube/inject). */
 const ISTIO_NATIVE_MINOR = 33;

@@ -3,16 +3,16 @@
  * eksctl (pkg/apis/eksctl.io/v1alpha5), and the annotations those of the Cluster Autoscaler's Cluster API provider.
  */
 
-import { formatQuantity } from "../../base/units/quantity.js";
-import type { Labels } from "../api/metadata.js";
-import type { Taint } from "../api/tolerations.js";
-import { NODE_TEMPLATE_TAG } from "../api/well-known.js";
-import { allocatableOf } from "../machines/allocatable.js";
-import { machineType } from "../machines/catalogue.js";
-import { PROVIDERS, type ProviderName } from "../providers/table.js";
-import { groupOf } from "./api-groups.js";
-import type { Field } from "./field.js";
-import { nodeLimitText, SIMULATION_LIMITS, type SizeLimits } from "./size-limits.js";
+import { formatQuantity } from "../../base/units/quantity.ts";
+import type { Labels } from "../api/metadata.ts";
+import type { Taint } from "../api/tolerations.ts";
+import { NODE_TEMPLATE_TAG } from "../api/well-known.ts";
+import { allocatableOf } from "../machines/allocatable.ts";
+import { machineType } from "../machines/catalogue.ts";
+import { PROVIDERS, type ProviderName } from "../providers/table.ts";
+import { groupOf } from "./api-groups.ts";
+import type { Field } from "./field.ts";
+import { nodeLimitText, SIMULATION_LIMITS, type SizeLimits } from "./size-limits.ts";
 
 export interface NodeGroup {
   readonly name: string;

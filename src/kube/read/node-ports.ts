@@ -3,8 +3,8 @@
  * (pkg/registry/core/service/portallocator). The range is a setting of the API server, and the numbers decide nothing in
  * the simulation, so every problem is a warning.
  */
-import type { Service } from "../api/services.js";
-import type { Field } from "./field.js";
+import type { Service } from "../api/services.ts";
+import type { Field } from "./field.ts";
 
 /** The default --service-node-port-range, which has 2,768 ports. */
 const NODE_PORTS = { first: 30_000, last: 32_767 } as const;

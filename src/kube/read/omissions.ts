@@ -1,9 +1,9 @@
 /** Names the objects and files that a reader leaves out, so that a check can list them as not checked. */
-import type { Omission, OmissionType, Problem } from "../../base/problem.js";
-import { newOmission } from "../../base/problem.js";
-import { VOLCANO_SCHEDULER } from "../api/gangs.js";
-import type { Field } from "./field.js";
-import { isEncryptedValue } from "./sops.js";
+import type { Omission, OmissionType, Problem } from "../../base/problem.ts";
+import { newOmission } from "../../base/problem.ts";
+import { VOLCANO_SCHEDULER } from "../api/gangs.ts";
+import type { Field } from "./field.ts";
+import { isEncryptedValue } from "./sops.ts";
 
 /** The scope of a custom resource is unknown, but by convention only a cluster-scoped kind starts with `Cluster`. */
 export const CLUSTER_SCOPED =

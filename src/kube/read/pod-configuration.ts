@@ -4,14 +4,14 @@
  * is compiled, and must never be copied into a model, a message or a result.
  */
 
-import { parseSubject } from "../../base/metrics/subject.js";
-import { isMapping } from "../../base/units/plain-data.js";
-import type { KubernetesObject } from "../api/objects.js";
-import { ANNOTATION_OPERATOR } from "../api/well-known.js";
-import { isWorkload, subjectOf, workloadKindOf } from "../rules/workload-kinds.js";
-import { groupOf, isCustomGroup } from "./api-groups.js";
-import type { Field } from "./field.js";
-import { reducedManifest } from "./reduce/reduce.js";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { isMapping } from "../../base/units/plain-data.ts";
+import type { KubernetesObject } from "../api/objects.ts";
+import { ANNOTATION_OPERATOR } from "../api/well-known.ts";
+import { isWorkload, subjectOf, workloadKindOf } from "../rules/workload-kinds.ts";
+import { groupOf, isCustomGroup } from "./api-groups.ts";
+import type { Field } from "./field.ts";
+import { reducedManifest } from "./reduce/reduce.ts";
 
 type SourceKind = "ConfigMap" | "Secret";
 /** The prefixes of the fields that refer to a source, such as `secretKeyRef`. */

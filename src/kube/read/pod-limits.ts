@@ -1,10 +1,10 @@
 /** Refuses manifests that ask for more pods than can be simulated, before any of them is created. */
-import type { KubernetesObject } from "../api/objects.js";
-import { controllerOf } from "../rules/snapshot/controllers.js";
-import { isWorkload, managedBy, withSize, workloadSize } from "../rules/workload-kinds.js";
-import type { Field } from "./field.js";
-import type { ReadObject } from "./operators/custom-resources.js";
-import type { SizeLimits } from "./size-limits.js";
+import type { KubernetesObject } from "../api/objects.ts";
+import { controllerOf } from "../rules/snapshot/controllers.ts";
+import { isWorkload, managedBy, withSize, workloadSize } from "../rules/workload-kinds.ts";
+import type { Field } from "./field.ts";
+import type { ReadObject } from "./operators/custom-resources.ts";
+import type { SizeLimits } from "./size-limits.ts";
 
 /** Reports each size above the limits. The workloads are then reduced to one pod, so that validation can go on quickly. */
 export function checkPodLimits(all: readonly ReadObject[], limits: SizeLimits): void {

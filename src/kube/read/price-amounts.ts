@@ -4,12 +4,12 @@
  * the amounts then decides: those that look hourly are read so, with a warning. The others are converted if the hint is
  * in a unit column, and are otherwise refused, because a wrong period makes every cost wrong by a factor such as 730.
  */
-import { HOURS_PER_MONTH } from "../../base/units/time.js";
-import type { CsvRow } from "./csv.js";
-import { decimalMarkOf, parseAmount } from "./csv-numbers.js";
-import type { PriceColumn } from "./price-columns.js";
-import { type LikelyPeriod, likelyPeriod } from "./price-levels.js";
-import { CURRENCIES, PERIOD_EXPECTED, periodHours, wordsOf } from "./price-periods.js";
+import { HOURS_PER_MONTH } from "../../base/units/time.ts";
+import type { CsvRow } from "./csv.ts";
+import { decimalMarkOf, parseAmount } from "./csv-numbers.ts";
+import type { PriceColumn } from "./price-columns.ts";
+import { type LikelyPeriod, likelyPeriod } from "./price-levels.ts";
+import { CURRENCIES, PERIOD_EXPECTED, periodHours, wordsOf } from "./price-periods.ts";
 
 export interface PriceCell {
   readonly row: CsvRow;

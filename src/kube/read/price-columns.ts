@@ -1,5 +1,5 @@
 /** Finds the columns of a price list that hold prices and their units. */
-import { CURRENCIES, periodHours, withoutFiller, wordsOf } from "./price-periods.js";
+import { CURRENCIES, periodHours, withoutFiller, wordsOf } from "./price-periods.ts";
 
 export interface PriceColumn {
   /** The name as the header writes it. */

@@ -2,8 +2,8 @@
  * Tells hourly prices from those of another period by their size. A month is 730 hours, which is far more than the
  * prices of providers differ. The rough values here only choose between two readings, and never enter a cost.
  */
-import { machineType } from "../machines/catalogue.js";
-import { relativePrice } from "../machines/prices.js";
+import { machineType } from "../machines/catalogue.ts";
+import { relativePrice } from "../machines/prices.ts";
 
 export interface ListedAmount {
   readonly type: string;

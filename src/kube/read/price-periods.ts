@@ -1,6 +1,6 @@
 /** Reads the period that a price is for, as price lists write it: `Hrs`, `1 Hour`, `1/Month`, `EUR per year`, `monthly`. */
-import { HOURS_PER_MONTH } from "../../base/units/time.js";
-import { CURRENCY_IN_TEXT } from "../machines/currencies.js";
+import { HOURS_PER_MONTH } from "../../base/units/time.ts";
+import { CURRENCY_IN_TEXT } from "../machines/currencies.ts";
 
 /** The French `heure` contains EUR. */
 export const CURRENCIES = new RegExp(`(?!(?<=h)eure)(?:${CURRENCY_IN_TEXT})`, "gi");

@@ -1,14 +1,14 @@
 /** Reads the user's table of machine prices. */
 
-import type { Assumption } from "../../base/assumption.js";
-import { commonCurrency } from "../machines/currencies.js";
-import type { Price, PriceList } from "../machines/prices.js";
-import { type CsvRow, firstColumnOf, HEAD_LENGTH, readCsv, TYPED_CELLS } from "./csv.js";
-import { hourlyPrices } from "./price-amounts.js";
-import { committedColumn, type PriceColumn, priceColumns } from "./price-columns.js";
-import { CURRENCIES, PERIOD_EXPECTED, periodHours, withEnglishPriceWords, wordsOf } from "./price-periods.js";
-import { Problems } from "./problems.js";
-import { type EncodingOption, type TableContent, type TableKind, tableText } from "./table-file.js";
+import type { Assumption } from "../../base/assumption.ts";
+import { commonCurrency } from "../machines/currencies.ts";
+import type { Price, PriceList } from "../machines/prices.ts";
+import { type CsvRow, firstColumnOf, HEAD_LENGTH, readCsv, TYPED_CELLS } from "./csv.ts";
+import { hourlyPrices } from "./price-amounts.ts";
+import { committedColumn, type PriceColumn, priceColumns } from "./price-columns.ts";
+import { CURRENCIES, PERIOD_EXPECTED, periodHours, withEnglishPriceWords, wordsOf } from "./price-periods.ts";
+import { Problems } from "./problems.ts";
+import { type EncodingOption, type TableContent, type TableKind, tableText } from "./table-file.ts";
 
 /** The accepted names of the type's column. The first is the documented one. */
 const TYPE_COLUMNS = [

@@ -3,12 +3,12 @@
  * thrown. Bugs in Seatrial itself are assertions (see base/assert.ts).
  */
 
-import type { Assumption } from "../../base/assumption.js";
-import type { Omission, Problem, ProblemFacts } from "../../base/problem.js";
-import { unmodelledAmong } from "../../base/problem.js";
-import { type UnmodelledRecord, unmodelledRecord } from "../../base/released-problems.js";
-import { qualifiesEveryVerdict } from "../../base/warnings.js";
-import { isEncryptedValue, SOPS_ADVICE } from "./sops.js";
+import type { Assumption } from "../../base/assumption.ts";
+import type { Omission, Problem, ProblemFacts } from "../../base/problem.ts";
+import { unmodelledAmong } from "../../base/problem.ts";
+import { type UnmodelledRecord, unmodelledRecord } from "../../base/released-problems.ts";
+import { qualifiesEveryVerdict } from "../../base/warnings.ts";
+import { isEncryptedValue, SOPS_ADVICE } from "./sops.ts";
 
 export function failsStrict({ isUnmodelled, passesStrict, isTolerated }: Problem): boolean {
   return (isUnmodelled === true && passesStrict !== true) || isTolerated === true;

@@ -1,10 +1,10 @@
 /** Reads the annotations that configure the proxy of a mesh. */
-import { isMapping, valueAt } from "../../base/units/plain-data.js";
-import { parseQuantity, QUANTITY_EXPECTED } from "../../base/units/quantity.js";
-import { parseCompactDuration } from "../../base/units/time.js";
-import { INJECTED_SIDECARS, ISTIO_PROXY_CONFIG, MESHES } from "../api/meshes.js";
-import type { Field } from "./field.js";
-import { readFullYaml } from "./yaml.js";
+import { isMapping, valueAt } from "../../base/units/plain-data.ts";
+import { parseQuantity, QUANTITY_EXPECTED } from "../../base/units/quantity.ts";
+import { parseCompactDuration } from "../../base/units/time.ts";
+import { INJECTED_SIDECARS, ISTIO_PROXY_CONFIG, MESHES } from "../api/meshes.ts";
+import type { Field } from "./field.ts";
+import { readFullYaml } from "./yaml.ts";
 
 /** The settings in `proxy.istio.io/config` that are simulated. The annotation can be replaced by their JSON. */
 interface IstioProxyConfig {

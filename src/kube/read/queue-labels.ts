@@ -1,6 +1,6 @@
 /** Finds the labels and annotations of Kueue that have no effect here, or that are in the wrong place. */
-import { LABEL_QUEUE_NAME } from "../api/kueue.js";
-import type { Field } from "./field.js";
+import { LABEL_QUEUE_NAME } from "../api/kueue.ts";
+import type { Field } from "./field.ts";
 
 const NO_TOPOLOGY = "topology-aware scheduling is not modelled: the pods may be placed in any domain";
 

@@ -1,8 +1,8 @@
 /** Reads a rate over time from the export of a Grafana panel or from a response of the Prometheus query API. */
-import { Field } from "./field.js";
-import type { Problems } from "./problems.js";
-import { isTimeTable, readTimeTable, type TimeTable } from "./time-table.js";
-import { readYaml } from "./yaml-reader.js";
+import { Field } from "./field.ts";
+import type { Problems } from "./problems.ts";
+import { isTimeTable, readTimeTable, type TimeTable } from "./time-table.ts";
+import { readYaml } from "./yaml-reader.ts";
 
 export interface RateSample {
   /** The time since the first sample. */

@@ -1,9 +1,9 @@
 /** The options with which manifests are read. */
-import type { KubernetesObject } from "../api/objects.js";
-import type { Field } from "./field.js";
-import type { NodeGroupReader } from "./node-groups.js";
-import type { PodConfiguration } from "./pod-configuration.js";
-import type { SizeLimits } from "./size-limits.js";
+import type { KubernetesObject } from "../api/objects.ts";
+import type { Field } from "./field.ts";
+import type { NodeGroupReader } from "./node-groups.ts";
+import type { PodConfiguration } from "./pod-configuration.ts";
+import type { SizeLimits } from "./size-limits.ts";
 
 export interface ReadOptions {
   /** Set if no call between workloads is simulated, so that a mesh which routes only calls needs no warning. */

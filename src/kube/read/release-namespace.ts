@@ -3,11 +3,11 @@
  * Some templates write it and others do not, even within one chart. Reading the latter as `default` would separate
  * Services from their pods and clients from their databases.
  */
-import type { Problem } from "../../base/problem.js";
-import { counted } from "../../base/text-table.js";
-import { isMapping, textAt } from "../../base/units/plain-data.js";
-import type { Problems } from "./problems.js";
-import type { YamlDocument } from "./yaml-document.js";
+import type { Problem } from "../../base/problem.ts";
+import { counted } from "../../base/text-table.ts";
+import { isMapping, textAt } from "../../base/units/plain-data.ts";
+import type { Problems } from "./problems.ts";
+import type { YamlDocument } from "./yaml-document.ts";
 
 /** The comment that Helm puts before each manifest. */
 const HELM_OUTPUT = /^# Source: \S+\/templates\//m;

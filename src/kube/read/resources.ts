@@ -1,7 +1,7 @@
 /** The API resources that a snapshot needs. They are derived from the tables of readers, so none is forgotten. */
-import { isCustomGroup } from "./api-groups.js";
-import { modelledKinds } from "./kind-readers.js";
-import { OPERATORS } from "./operators/registry.js";
+import { isCustomGroup } from "./api-groups.ts";
+import { modelledKinds } from "./kind-readers.ts";
+import { OPERATORS } from "./operators/registry.ts";
 
 export interface ApiResource {
   readonly kind: string;

@@ -8,11 +8,11 @@ import {
   type Setting,
   type SettingLines,
   settingLinesOf,
-} from "../../base/metrics/settings.js";
-import type { KubernetesObject } from "../api/objects.js";
-import { subjectOf } from "../rules/workload-kinds.js";
-import type { Field } from "./field.js";
-import type { YamlPath } from "./yaml-document.js";
+} from "../../base/metrics/settings.ts";
+import type { KubernetesObject } from "../api/objects.ts";
+import { subjectOf } from "../rules/workload-kinds.ts";
+import type { Field } from "./field.ts";
+import type { YamlPath } from "./yaml-document.ts";
 
 /** Returns the field at a path, or the nearest parent that is present, which is where the field would be added. */
 export function nearestField(object: Field, path: YamlPath): Field {

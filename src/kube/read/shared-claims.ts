@@ -1,7 +1,7 @@
 /** Warns about a claim that several pods need although only one node can use it. */
-import type { KubernetesObject } from "../api/objects.js";
-import { isScalable } from "../rules/workload-kinds.js";
-import type { Field } from "./field.js";
+import type { KubernetesObject } from "../api/objects.ts";
+import { isScalable } from "../rules/workload-kinds.ts";
+import type { Field } from "./field.ts";
 
 /**
  * The scheduler does not keep such pods on one node, so whether they start is a matter of chance. A workload with a

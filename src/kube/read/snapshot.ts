@@ -3,40 +3,40 @@
  * json). It also renders the snapshot as manifests for a scenario.
  */
 
-import { mappingAt } from "../../base/units/plain-data.js";
-import { LABEL_REGION, LABEL_ZONE } from "../../topology/topology.js";
-import { LABEL_NODE_POOL } from "../api/karpenter.js";
-import type { Node } from "../api/nodes.js";
-import type { KubernetesObject } from "../api/objects.js";
-import type { PodTrouble } from "../api/pod-faults.js";
-import { isTerminal } from "../api/pods.js";
+import { mappingAt } from "../../base/units/plain-data.ts";
+import { LABEL_REGION, LABEL_ZONE } from "../../topology/topology.ts";
+import { LABEL_NODE_POOL } from "../api/karpenter.ts";
+import type { Node } from "../api/nodes.ts";
+import type { KubernetesObject } from "../api/objects.ts";
+import type { PodTrouble } from "../api/pod-faults.ts";
+import { isTerminal } from "../api/pods.ts";
 import {
   ANNOTATION_JOINING,
   ANNOTATION_REVISION,
   ANNOTATION_SNAPSHOT_TEMPLATE,
   ANNOTATION_STUCK,
-} from "../api/well-known.js";
-import { missingControllers } from "../rules/snapshot/controllers.js";
-import { presentState, type SnapshotHealth } from "../rules/snapshot/present-state.js";
-import { topControllers } from "../rules/snapshot/workloads.js";
-import { isWorkload, type ManagedBy, managedBy, workloadKindOf } from "../rules/workload-kinds.js";
-import { apiVersionOf } from "./api-groups.js";
-import type { Field } from "./field.js";
-import type { FileSource } from "./files.js";
-import { readDocuments } from "./json-documents.js";
-import { readManifests } from "./manifests.js";
-import { topicOf } from "./omissions.js";
-import { PodConfiguration } from "./pod-configuration.js";
-import type { Problems } from "./problems.js";
-import type { ReadOptions } from "./read-options.js";
-import { reducedMetalLbObject } from "./reduce/address-announcers.js";
-import { isReadByOperator, REDUCED_NOTICE, reducedManifest, reducedYaml, stubOf } from "./reduce/reduce.js";
-import { templateStamp } from "./template-stamp.js";
-import type { TextFile } from "./texts.js";
-import { deployedFiles } from "./unlisted-files.js";
-import { effectOf } from "./unmodelled.js";
-import { withWrittenAdditions } from "./written-additions.js";
-import type { YamlDocument } from "./yaml-document.js";
+} from "../api/well-known.ts";
+import { missingControllers } from "../rules/snapshot/controllers.ts";
+import { presentState, type SnapshotHealth } from "../rules/snapshot/present-state.ts";
+import { topControllers } from "../rules/snapshot/workloads.ts";
+import { isWorkload, type ManagedBy, managedBy, workloadKindOf } from "../rules/workload-kinds.ts";
+import { apiVersionOf } from "./api-groups.ts";
+import type { Field } from "./field.ts";
+import type { FileSource } from "./files.ts";
+import { readDocuments } from "./json-documents.ts";
+import { readManifests } from "./manifests.ts";
+import { topicOf } from "./omissions.ts";
+import { PodConfiguration } from "./pod-configuration.ts";
+import type { Problems } from "./problems.ts";
+import type { ReadOptions } from "./read-options.ts";
+import { reducedMetalLbObject } from "./reduce/address-announcers.ts";
+import { isReadByOperator, REDUCED_NOTICE, reducedManifest, reducedYaml, stubOf } from "./reduce/reduce.ts";
+import { templateStamp } from "./template-stamp.ts";
+import type { TextFile } from "./texts.ts";
+import { deployedFiles } from "./unlisted-files.ts";
+import { effectOf } from "./unmodelled.ts";
+import { withWrittenAdditions } from "./written-additions.ts";
+import type { YamlDocument } from "./yaml-document.ts";
 
 /** The topology labels from before Kubernetes 1.17, which old clusters still have. */
 export const OLD_ZONE = "failure-domain.beta.kubernetes.io/zone";

@@ -2,7 +2,7 @@
  * Recognises files that are encrypted with SOPS (https://getsops.io). SOPS keeps the keys of a document, replaces all
  * or some of its values with `ENC[AES256_GCM,data:…]`, and adds the top-level key `sops`.
  */
-import { isMapping } from "../../base/units/plain-data.js";
+import { isMapping } from "../../base/units/plain-data.ts";
 
 export const SOPS_ADVICE = "decrypt the file first (sops --decrypt)";
 

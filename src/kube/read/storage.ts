@@ -3,11 +3,11 @@
  * generates substitutes. A real cluster has them, but a team's manifests rarely do.
  */
 
-import { formatQuantity } from "../../base/units/quantity.js";
-import type { KubernetesObject } from "../api/objects.js";
-import type { ClaimSpec, PersistentVolumeClaim } from "../api/storage.js";
-import type { ProviderName } from "../providers/table.js";
-import { podSpecOf } from "../rules/workload-kinds.js";
+import { formatQuantity } from "../../base/units/quantity.ts";
+import type { KubernetesObject } from "../api/objects.ts";
+import type { ClaimSpec, PersistentVolumeClaim } from "../api/storage.ts";
+import type { ProviderName } from "../providers/table.ts";
+import { podSpecOf } from "../rules/workload-kinds.ts";
 
 /** A storage object that is needed but missing from the manifests. */
 export interface MissingStorage {

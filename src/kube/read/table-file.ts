@@ -1,14 +1,14 @@
 /** Gives the CSV text of a table that people keep in a spreadsheet, whether its file is a workbook or is in a code page. */
-import { ENCODING_EXPECTED, encodingNamed } from "../../base/units/encoding-names.js";
-import { decodeText, markedEncoding, undecodedMessage } from "../../base/units/text.js";
-import { listText } from "../../base/words.js";
-import type { FileSource } from "./file-source.js";
-import type { Problems } from "./problems.js";
-import { undecodedError } from "./undecoded.js";
-import { isWorkbook, otherFormatError } from "./workbooks.js";
-import { excerptWithinLimit, unpackedWorkbook, type WorkbookError } from "./xlsx.js";
-import { type HeaderOf, type SheetTable, sheetTables } from "./xlsx-sheets.js";
-import { parseXlsx } from "./xlsx-thread.js";
+import { ENCODING_EXPECTED, encodingNamed } from "../../base/units/encoding-names.ts";
+import { decodeText, markedEncoding, undecodedMessage } from "../../base/units/text.ts";
+import { listText } from "../../base/words.ts";
+import type { FileSource } from "./file-source.ts";
+import type { Problems } from "./problems.ts";
+import { undecodedError } from "./undecoded.ts";
+import { isWorkbook, otherFormatError } from "./workbooks.ts";
+import { excerptWithinLimit, unpackedWorkbook, type WorkbookError } from "./xlsx.ts";
+import { type HeaderOf, type SheetTable, sheetTables } from "./xlsx-sheets.ts";
+import { parseXlsx } from "./xlsx-thread.ts";
 
 export interface TableKind {
   /** What a sheet of this kind holds, as in "one sheet with prices". */

@@ -3,10 +3,10 @@
  * so the edit would otherwise have no effect until a pod is replaced. Each saved workload therefore carries a
  * hash of its template, and the pods of a workload whose hash no longer matches are created anew.
  */
-import { isMapping } from "../../base/units/plain-data.js";
-import type { KubernetesObject } from "../api/objects.js";
-import { ANNOTATION_SNAPSHOT_TEMPLATE, TEMPLATE_EDITED } from "../api/well-known.js";
-import type { Field } from "./field.js";
+import { isMapping } from "../../base/units/plain-data.ts";
+import type { KubernetesObject } from "../api/objects.ts";
+import { ANNOTATION_SNAPSHOT_TEMPLATE, TEMPLATE_EDITED } from "../api/well-known.ts";
+import type { Field } from "./field.ts";
 
 type Mapping = Readonly<Record<string, unknown>>;
 

@@ -1,6 +1,6 @@
 /** Reads a text file in parts, because a JavaScript string cannot hold more than about 512 MiB. */
-import { decodeChunks } from "../../base/units/text.js";
-import type { FileSource } from "./file-source.js";
+import { decodeChunks } from "../../base/units/text.ts";
+import type { FileSource } from "./file-source.ts";
 
 const PART_BYTES = 8 << 20;
 const [LF, CR] = [0x0a, 0x0d];

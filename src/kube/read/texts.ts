@@ -1,6 +1,6 @@
 /** In-memory files, such as those that a command is about to write or that the user gave to the web page. */
 import { posix } from "node:path";
-import type { ByteRange, FileSource } from "./files.js";
+import type { ByteRange, FileSource } from "./files.ts";
 
 export interface TextFile {
   /** The "/"-separated path relative to the folder. */

@@ -3,9 +3,9 @@
  * never decides which column that is, and is then applied to the cells: `15:00` under "Local RTO (mm:ss)" is 15 minutes
  * in the column "Local RTO".
  */
-import { sumOf } from "../../base/units/lists.js";
-import { TIME_UNITS, unitAtStart } from "../../base/units/time-words.js";
-import { halfWidth } from "./chinese-cells.js";
+import { sumOf } from "../../base/units/lists.ts";
+import { TIME_UNITS, unitAtStart } from "../../base/units/time-words.ts";
+import { halfWidth } from "./chinese-cells.ts";
 
 const [DAY, HOUR, MINUTE] = [86_400, 3600, 60];
 

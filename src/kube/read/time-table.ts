@@ -1,8 +1,8 @@
 /** Reads the CSV export of a Grafana panel: a column of times, and one column of values for each series. */
-import { withoutFence } from "../../base/units/text.js";
-import { CsvLines } from "./csv-lines.js";
-import type { Problems } from "./problems.js";
-import { DATE_ORDERS, secondsOf } from "./timestamps.js";
+import { withoutFence } from "../../base/units/text.ts";
+import { CsvLines } from "./csv-lines.ts";
+import type { Problems } from "./problems.ts";
+import { DATE_ORDERS, secondsOf } from "./timestamps.ts";
 
 export interface TimeTable {
   /** Seconds since the first row, in ascending order. */

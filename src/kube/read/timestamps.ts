@@ -1,5 +1,5 @@
 /** Reads times as programs and spreadsheets write them, without a locale. */
-import { monthsNamed } from "../../base/units/calendar.js";
+import { monthsNamed } from "../../base/units/calendar.ts";
 
 /** The orders of the year, the month and the day that a date such as 11/02/26 can have. */
 export const DATE_ORDERS = ["mdy", "dmy", "ymd"] as const;

@@ -1,7 +1,7 @@
 /** Refuses a text at the first character that could not be decoded. */
-import type { Problem } from "../../base/problem.js";
-import { REPLACEMENT_CHARACTER, undecodedMessage } from "../../base/units/text.js";
-import { lineAndColumn } from "./yaml-parts.js";
+import type { Problem } from "../../base/problem.ts";
+import { REPLACEMENT_CHARACTER, undecodedMessage } from "../../base/units/text.ts";
+import { lineAndColumn } from "./yaml-parts.ts";
 
 /** Returns undefined if the whole text was decoded. */
 export function undecodedError(

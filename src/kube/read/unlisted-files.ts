@@ -1,10 +1,10 @@
 /** Compares the files in a folder with the `resources` of its kustomizations, which decide what is deployed. */
 import { posix } from "node:path";
-import { listText } from "../../base/words.js";
-import { expandPaths, type FileSource, kustomizationsAt } from "./files.js";
-import { omittedPath, skippedFileWarning } from "./omissions.js";
-import type { Problems } from "./problems.js";
-import { howToRender, readKustomization } from "./unrendered-sources.js";
+import { listText } from "../../base/words.ts";
+import { expandPaths, type FileSource, kustomizationsAt } from "./files.ts";
+import { omittedPath, skippedFileWarning } from "./omissions.ts";
+import type { Problems } from "./problems.ts";
+import { howToRender, readKustomization } from "./unrendered-sources.ts";
 
 export const UNLISTED = "no kustomization lists it in `resources`";
 

@@ -3,16 +3,16 @@
  * appears once and says what happens instead.
  */
 
-import { VOLCANO_SCHEDULER } from "../api/gangs.js";
-import { isProxyContainer } from "../api/meshes.js";
-import type { KubernetesObject } from "../api/objects.js";
-import { isLoadBalancerGate } from "../api/well-known.js";
-import { itemsOf } from "./api-rules/rule.js";
-import type { Field } from "./field.js";
-import type { IgnoredObjects } from "./ignored-objects.js";
-import { checkProxyAnnotations } from "./proxy-config.js";
-import { meshRoutingNotes, otherMeshNotes } from "./unmodelled-meshes.js";
-import { multiClusterNotes } from "./unmodelled-multi-cluster.js";
+import { VOLCANO_SCHEDULER } from "../api/gangs.ts";
+import { isProxyContainer } from "../api/meshes.ts";
+import type { KubernetesObject } from "../api/objects.ts";
+import { isLoadBalancerGate } from "../api/well-known.ts";
+import { itemsOf } from "./api-rules/rule.ts";
+import type { Field } from "./field.ts";
+import type { IgnoredObjects } from "./ignored-objects.ts";
+import { checkProxyAnnotations } from "./proxy-config.ts";
+import { meshRoutingNotes, otherMeshNotes } from "./unmodelled-meshes.ts";
+import { multiClusterNotes } from "./unmodelled-multi-cluster.ts";
 
 interface UnmodelledField {
   readonly path: readonly string[];

@@ -2,12 +2,12 @@
  * Recognises what is not simulated of service meshes: every mesh but the sidecars of Istio and Linkerd, and some of
  * their routing. Sources: each mesh's documentation of proxy injection, and Istio's API reference.
  */
-import { DAPR } from "../api/meshes.js";
-import type { ObjectMeta } from "../api/metadata.js";
-import type { KubernetesObject } from "../api/objects.js";
-import type { PodTemplate } from "../api/pods.js";
-import { itemsOf } from "./api-rules/rule.js";
-import type { Field } from "./field.js";
+import { DAPR } from "../api/meshes.ts";
+import type { ObjectMeta } from "../api/metadata.ts";
+import type { KubernetesObject } from "../api/objects.ts";
+import type { PodTemplate } from "../api/pods.ts";
+import { itemsOf } from "./api-rules/rule.ts";
+import type { Field } from "./field.ts";
 
 interface OtherMesh {
   readonly name: string;

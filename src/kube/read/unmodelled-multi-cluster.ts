@@ -2,7 +2,7 @@
  * Recognises the tools that connect several clusters or back one up. None is simulated from its own objects, but a
  * scenario can describe what it does. Sources: each tool's API reference, and Cilium's "Global Services".
  */
-import type { Field } from "./field.js";
+import type { Field } from "./field.ts";
 
 interface Tool {
   /** Matches its API groups, and the prefixes of its annotations. */

@@ -5,12 +5,12 @@
  * has no effect. A HelmRelease is a `source` of further manifests. An unknown custom resource is a `workload` if it has
  * `spec.replicas`, because its operator probably creates pods, and is otherwise a `feature`.
  */
-import type { OmissionType } from "../../base/problem.js";
-import { groupOf, isCustomGroup } from "./api-groups.js";
-import type { Field } from "./field.js";
-import { isHarmless } from "./harmless-kinds.js";
-import { isMeshGroup, MESH_OBJECT_EFFECT } from "./unmodelled-meshes.js";
-import { multiClusterEffect } from "./unmodelled-multi-cluster.js";
+import type { OmissionType } from "../../base/problem.ts";
+import { groupOf, isCustomGroup } from "./api-groups.ts";
+import type { Field } from "./field.ts";
+import { isHarmless } from "./harmless-kinds.ts";
+import { isMeshGroup, MESH_OBJECT_EFFECT } from "./unmodelled-meshes.ts";
+import { multiClusterEffect } from "./unmodelled-multi-cluster.ts";
 
 const NODE_GROUPS =
   "its nodes exist only as far as spec.topology lists them (seatrial init writes them there)";

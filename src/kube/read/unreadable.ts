@@ -3,11 +3,11 @@
  * error. However, a value that a deployment tool replaces is no fault, and an old cluster accepts an old schema. Such
  * an object cannot be simulated as it is written, so it is left out and reported as not simulated.
  */
-import type { Problem } from "../../base/problem.js";
-import { isInert } from "./api-rules/inert-fields.js";
-import type { Field } from "./field.js";
-import { omissionAt } from "./omissions.js";
-import { isEncryptedValue, SOPS_ADVICE } from "./sops.js";
+import type { Problem } from "../../base/problem.ts";
+import { isInert } from "./api-rules/inert-fields.ts";
+import type { Field } from "./field.ts";
+import { omissionAt } from "./omissions.ts";
+import { isEncryptedValue, SOPS_ADVICE } from "./sops.ts";
 
 /** `${NAME}` and `$NAME` of Flux and envsubst, and `$(NAME)` of kustomize. */
 const VARIABLE = /\$[{(]?([A-Za-z_]\w*)/;

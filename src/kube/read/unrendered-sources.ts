@@ -2,12 +2,12 @@
  * Detects Helm charts and kustomizations, which must be rendered before they can be read, and explains how to
  * render them.
  */
-import type { Severity } from "../../base/problem.js";
-import { quoted } from "../../base/shell-word.js";
-import { isMapping } from "../../base/units/plain-data.js";
-import type { FileSource } from "./file-source.js";
-import { Problems } from "./problems.js";
-import { readYaml } from "./yaml-reader.js";
+import type { Severity } from "../../base/problem.ts";
+import { quoted } from "../../base/shell-word.ts";
+import { isMapping } from "../../base/units/plain-data.ts";
+import type { FileSource } from "./file-source.ts";
+import { Problems } from "./problems.ts";
+import { readYaml } from "./yaml-reader.ts";
 
 export interface ManifestSource {
   readonly message: string;

@@ -4,14 +4,14 @@
  * with one column per pod.
  */
 
-import { parseQuantity } from "../../base/units/quantity.js";
-import { withoutFence } from "../../base/units/text.js";
-import { Field } from "./field.js";
-import type { Problems } from "./problems.js";
-import { isTimeTable, readTimeTable } from "./time-table.js";
-import { undecodedError } from "./undecoded.js";
-import { refuseWorkbook } from "./workbooks.js";
-import { readYaml } from "./yaml-reader.js";
+import { parseQuantity } from "../../base/units/quantity.ts";
+import { withoutFence } from "../../base/units/text.ts";
+import { Field } from "./field.ts";
+import type { Problems } from "./problems.ts";
+import { isTimeTable, readTimeTable } from "./time-table.ts";
+import { undecodedError } from "./undecoded.ts";
+import { refuseWorkbook } from "./workbooks.ts";
+import { readYaml } from "./yaml-reader.ts";
 
 /** The measured use of one resource by one pod, in cores or bytes. */
 export interface PodUsage {

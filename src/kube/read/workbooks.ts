@@ -1,5 +1,5 @@
 /** Recognises a spreadsheet's own file formats by their content, because some programs export CSV under the name .xls. */
-import type { Problems } from "./problems.js";
+import type { Problems } from "./problems.ts";
 
 /** The start of .xlsx, .ods and .numbers. */
 const ZIP_ARCHIVE = "PK\x03\x04";

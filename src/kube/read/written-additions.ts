@@ -1,14 +1,14 @@
 /** Writes what admission added to a workload's pods into its manifest, for a copy of a snapshot that lacks the pods. */
-import { isMapping, mappingAt, valueAt } from "../../base/units/plain-data.js";
-import { formatQuantity } from "../../base/units/quantity.js";
-import type { ResourceRequirements } from "../api/containers.js";
-import type { ResourceList } from "../api/metadata.js";
-import { type PodSpec, preStopSeconds } from "../api/pods.js";
-import { withPodAdditions } from "../rules/snapshot/pod-additions.js";
-import { topControllers } from "../rules/snapshot/workloads.js";
-import { isWorkload } from "../rules/workload-kinds.js";
-import type { Mapping } from "./operators/manifest.js";
-import type { Snapshot } from "./snapshot.js";
+import { isMapping, mappingAt, valueAt } from "../../base/units/plain-data.ts";
+import { formatQuantity } from "../../base/units/quantity.ts";
+import type { ResourceRequirements } from "../api/containers.ts";
+import type { ResourceList } from "../api/metadata.ts";
+import { type PodSpec, preStopSeconds } from "../api/pods.ts";
+import { withPodAdditions } from "../rules/snapshot/pod-additions.ts";
+import { topControllers } from "../rules/snapshot/workloads.ts";
+import { isWorkload } from "../rules/workload-kinds.ts";
+import type { Mapping } from "./operators/manifest.ts";
+import type { Snapshot } from "./snapshot.ts";
 
 /**
  * The copy has no ReplicaSets of Deployments either, so it compares their pods with the Deployment's template. During

@@ -5,9 +5,9 @@
  * ECMA-376 part 1 defines number formats in §18.8.31, and the two systems of dates in §18.17.4.
  */
 import type { Cell } from "hucre/xlsx";
-import { BREAK_IN_CELL } from "../../base/csv-text.js";
-import { formatDuration, MILLISECOND } from "../../base/units/time.js";
-import type { ParsedWorkbook } from "./xlsx.js";
+import { BREAK_IN_CELL } from "../../base/csv-text.ts";
+import { formatDuration, MILLISECOND } from "../../base/units/time.ts";
+import type { ParsedWorkbook } from "./xlsx.ts";
 
 const DAY_MS = 86_400_000;
 const EPOCHS_MS = { "1900": Date.UTC(1899, 11, 31), "1904": Date.UTC(1904, 0, 1) };

@@ -5,10 +5,10 @@
  * An excerpt has the start of each sheet, which shows its header, and only the texts to which those rows refer. A short sheet
  * is whole in it. If the wanted sheet is longer, a second excerpt has all of that one. ECMA-376 part 1 §12.3 lists the parts.
  */
-import { sumOf } from "../../base/units/lists.js";
-import { HEADER_LINE_MAX } from "./csv.js";
-import { loadFflate } from "./lazy-dependencies.js";
-import { WORKBOOK_LIMITS } from "./size-limits.js";
+import { sumOf } from "../../base/units/lists.ts";
+import { HEADER_LINE_MAX } from "./csv.ts";
+import { loadFflate } from "./lazy-dependencies.ts";
+import { WORKBOOK_LIMITS } from "./size-limits.ts";
 
 /** The unpacked parts by their names. */
 export type Parts = Readonly<Record<string, Uint8Array>>;

@@ -3,8 +3,8 @@
  * ways, or a cell shows what the file does not hold, the sheet is refused. No message quotes such a cell.
  */
 import type { Cell, Sheet } from "hucre/xlsx";
-import { listText } from "../../base/words.js";
-import type { Place, StrikingRule } from "./xlsx-conditions.js";
+import { listText } from "../../base/words.ts";
+import type { Place, StrikingRule } from "./xlsx-conditions.ts";
 
 export interface SheetProblem {
   readonly line: number;

@@ -3,10 +3,10 @@
  * message's line number is the row number that the user sees.
  */
 import type { Cell, Sheet } from "hucre/xlsx";
-import { WORKBOOK_LIMITS } from "./size-limits.js";
-import { type ParsedWorkbook, SMALLER_WORKBOOK } from "./xlsx.js";
-import { cellText } from "./xlsx-cells.js";
-import { strikingRules } from "./xlsx-conditions.js";
+import { WORKBOOK_LIMITS } from "./size-limits.ts";
+import { type ParsedWorkbook, SMALLER_WORKBOOK } from "./xlsx.ts";
+import { cellText } from "./xlsx-cells.ts";
+import { strikingRules } from "./xlsx-conditions.ts";
 import {
   addressOf,
   conditionalProblems,
@@ -19,7 +19,7 @@ import {
   struckRows,
   withoutReplacedColumns,
   withoutStruckText,
-} from "./xlsx-marks.js";
+} from "./xlsx-marks.ts";
 
 export interface SheetTable {
   readonly name: string;

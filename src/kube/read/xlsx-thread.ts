@@ -3,14 +3,14 @@
  * waits. No other thread loads it. The web page replaces this module, because it converts a workbook when it is opened.
  */
 import { MessageChannel, receiveMessageOnPort, Worker } from "node:worker_threads";
-import { xlsxLibraryPath } from "./lazy-dependencies.js";
+import { xlsxLibraryPath } from "./lazy-dependencies.ts";
 import {
   damagedWorkbook,
   type ParsedWorkbook,
   SMALLER_WORKBOOK,
   type WorkbookError,
   XLSX_OPTIONS,
-} from "./xlsx.js";
+} from "./xlsx.ts";
 
 const WORKER_SOURCE = `
 const { library, bytes, options, port, done } = require("node:worker_threads").workerData;

@@ -3,12 +3,12 @@
  * the command, which waits for it (`xlsx-thread.ts`), and the web page.
  */
 import type { ReadOptions, Workbook } from "hucre/xlsx";
-import { sumOf } from "../../base/units/lists.js";
-import { decodeText } from "../../base/units/text.js";
-import { loadFflate } from "./lazy-dependencies.js";
-import { WORKBOOK_LIMITS } from "./size-limits.js";
-import { ARCHIVE_ERROR, formatError, otherFormatError } from "./workbooks.js";
-import { type Excerpt, excerptOf, isNeededPart, type Parts } from "./xlsx-excerpt.js";
+import { sumOf } from "../../base/units/lists.ts";
+import { decodeText } from "../../base/units/text.ts";
+import { loadFflate } from "./lazy-dependencies.ts";
+import { WORKBOOK_LIMITS } from "./size-limits.ts";
+import { ARCHIVE_ERROR, formatError, otherFormatError } from "./workbooks.ts";
+import { type Excerpt, excerptOf, isNeededPart, type Parts } from "./xlsx-excerpt.ts";
 
 export type ParsedWorkbook = Pick<Workbook, "sheets" | "dateSystem">;
 

@@ -2,7 +2,7 @@
  * Finds common causes of YAML syntax errors that the parser's message does not reveal: unrendered templates,
  * tabs and no-break spaces.
  */
-import { lineAndColumn } from "./yaml-parts.js";
+import { lineAndColumn } from "./yaml-parts.ts";
 
 interface Cause {
   readonly offset: number;

@@ -2,9 +2,9 @@
  * The result of reading YAML or JSON: a document's plain data, and a way to find the position of each path in
  * the file.
  */
-import type { Problem } from "../../base/problem.js";
-import type { Generated } from "./generated-text.js";
-import type { Position } from "./yaml-parts.js";
+import type { Problem } from "../../base/problem.ts";
+import type { Generated } from "./generated-text.ts";
+import type { Position } from "./yaml-parts.ts";
 
 /** The keys and 0-based list indices that lead from the document's root to a value. */
 export type YamlPath = readonly (string | number)[];

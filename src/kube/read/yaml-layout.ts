@@ -1,6 +1,6 @@
 /** Writes new YAML in the layout of the document that it is added to. */
-import { isMapping } from "../../base/units/plain-data.js";
-import { isPlainString } from "./yaml-scalars.js";
+import { isMapping } from "../../base/units/plain-data.ts";
+import { isPlainString } from "./yaml-scalars.ts";
 
 export interface Layout {
   /** The number of spaces by which a nested mapping is indented. */

@@ -3,10 +3,10 @@
  * if the fast parser (yaml-plain.ts) cannot read it. One unusual item or error therefore does not require a
  * syntax tree of the whole file.
  */
-import { readFullYaml, YamlLocator, type YamlSyntaxError } from "./yaml.js";
-import type { YamlPath } from "./yaml-document.js";
-import { type Part, type Position, positionInFile, splitItems } from "./yaml-parts.js";
-import { readPlainYaml } from "./yaml-plain.js";
+import { readFullYaml, YamlLocator, type YamlSyntaxError } from "./yaml.ts";
+import type { YamlPath } from "./yaml-document.ts";
+import { type Part, type Position, positionInFile, splitItems } from "./yaml-parts.ts";
+import { readPlainYaml } from "./yaml-plain.ts";
 
 /** Reading stops after this many syntax errors. */
 const LIST_ERRORS_MAX = 20;

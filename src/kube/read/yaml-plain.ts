@@ -10,7 +10,7 @@
  * Invariant: whenever this parser returns a value, the full parser returns the same value. A property test
  * checks this.
  */
-import { keyText, resolvePlain } from "./yaml-scalars.js";
+import { keyText, resolvePlain } from "./yaml-scalars.ts";
 
 /** The result of a successful parse. The wrapper distinguishes a null or empty document from a failure. */
 export interface PlainResult {

@@ -4,23 +4,23 @@
  * handle each document. The full parser in yaml.ts defines the expected result.
  */
 
-import type { Problem } from "../../base/problem.js";
-import { withoutFence } from "../../base/units/text.js";
-import type { WarningKind } from "../../base/warnings.js";
-import { completedCopy, isReducedCopy } from "../../migration/reduced-copy.js";
-import { encryptionOf } from "./encrypted-files.js";
-import { generatedMarkOf, helmTemplateOf } from "./generated-text.js";
-import { JsonLocator, jsonErrorOffset } from "./json-locator.js";
-import { omittedPath } from "./omissions.js";
-import { Problems, showValue } from "./problems.js";
-import { isEncryptedDocument, SOPS_ADVICE } from "./sops.js";
-import { undecodedError } from "./undecoded.js";
-import { readFullYaml, YamlLocator, type YamlSyntaxError } from "./yaml.js";
-import { causeOf } from "./yaml-causes.js";
-import type { YamlDocument, YamlPath } from "./yaml-document.js";
-import { listPositionFinder, readLargeList } from "./yaml-lists.js";
-import { lineAndColumn, type Part, type Position, positionInFile, splitDocuments } from "./yaml-parts.js";
-import { readPlainYaml } from "./yaml-plain.js";
+import type { Problem } from "../../base/problem.ts";
+import { withoutFence } from "../../base/units/text.ts";
+import type { WarningKind } from "../../base/warnings.ts";
+import { completedCopy, isReducedCopy } from "../../migration/reduced-copy.ts";
+import { encryptionOf } from "./encrypted-files.ts";
+import { generatedMarkOf, helmTemplateOf } from "./generated-text.ts";
+import { JsonLocator, jsonErrorOffset } from "./json-locator.ts";
+import { omittedPath } from "./omissions.ts";
+import { Problems, showValue } from "./problems.ts";
+import { isEncryptedDocument, SOPS_ADVICE } from "./sops.ts";
+import { undecodedError } from "./undecoded.ts";
+import { readFullYaml, YamlLocator, type YamlSyntaxError } from "./yaml.ts";
+import { causeOf } from "./yaml-causes.ts";
+import type { YamlDocument, YamlPath } from "./yaml-document.ts";
+import { listPositionFinder, readLargeList } from "./yaml-lists.ts";
+import { lineAndColumn, type Part, type Position, positionInFile, splitDocuments } from "./yaml-parts.ts";
+import { readPlainYaml } from "./yaml-plain.ts";
 
 /** Characters that YAML allows only as escapes (YAML 1.1 §5.1). go-yaml rejects them too. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for.

@@ -1,7 +1,7 @@
 /** Finds where the scalar values of a YAML document are written. */
 import { isMap, isScalar, isSeq } from "yaml";
-import { parseLeniently } from "./yaml.js";
-import type { YamlPath } from "./yaml-document.js";
+import { parseLeniently } from "./yaml.ts";
+import type { YamlPath } from "./yaml-document.ts";
 
 export interface ScalarSpan {
   readonly path: YamlPath;

@@ -19,8 +19,8 @@ import {
   type YAMLMap,
   type YAMLSeq,
 } from "yaml";
-import { isDeepEqual, isMapping, isReordered, valueAt } from "../../base/units/plain-data.js";
-import { asNode, isMergeKey, parseLeniently } from "./yaml.js";
+import { isDeepEqual, isMapping, isReordered, valueAt } from "../../base/units/plain-data.ts";
+import { asNode, isMergeKey, parseLeniently } from "./yaml.ts";
 import {
   blockLines,
   flowText,
@@ -28,8 +28,8 @@ import {
   type Layout,
   nestedLines,
   quotedLike,
-} from "./yaml-layout.js";
-import { YamlLines } from "./yaml-lines.js";
+} from "./yaml-layout.ts";
+import { YamlLines } from "./yaml-lines.ts";
 
 export interface SplicedYaml {
   readonly text: string;

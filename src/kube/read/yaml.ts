@@ -21,9 +21,9 @@ import {
   visit,
   type YAMLMap,
 } from "yaml";
-import { AliasBudget } from "./yaml-aliases.js";
-import { indentContinuations } from "./yaml-continuations.js";
-import type { YamlPath } from "./yaml-document.js";
+import { AliasBudget } from "./yaml-aliases.ts";
+import { indentContinuations } from "./yaml-continuations.ts";
+import type { YamlPath } from "./yaml-document.ts";
 import {
   fitsTag,
   isPlainString,
@@ -31,7 +31,7 @@ import {
   resolvePlain,
   SHORT_TAGS,
   type YamlScalar,
-} from "./yaml-scalars.js";
+} from "./yaml-scalars.ts";
 
 /** An error that the full parser found at an offset in its text. */
 export interface YamlSyntaxError {

@@ -1,7 +1,7 @@
 /** Finds the objects that the cluster's provider manages. It resets them, so a change to one does not last. */
-import type { Labels } from "../api/metadata.js";
-import type { KubernetesObject } from "../api/objects.js";
-import { isWorkload, subjectOf } from "./workload-kinds.js";
+import type { Labels } from "../api/metadata.ts";
+import type { KubernetesObject } from "../api/objects.ts";
+import { isWorkload, subjectOf } from "./workload-kinds.ts";
 
 /** The add-on manager resets an object in the mode Reconcile, and only recreates one in the mode EnsureExists. */
 const MODE = "addonmanager.kubernetes.io/mode";

@@ -4,27 +4,27 @@
  * break a limit or a quota. Admission is separate from reading, because the pods of a snapshot have already passed it.
  */
 
-import { type PodRejection, rejectionReason } from "../../base/metrics/pod-rejection.js";
-import { severityFor } from "../../base/problem.js";
-import { closestOf } from "../../base/spelling.js";
-import type { WarningKind } from "../../base/warnings.js";
-import type { Container } from "../api/containers.js";
-import type { PriorityClass } from "../api/disruptions.js";
-import { DAPR, isProxyContainer } from "../api/meshes.js";
-import type { ResourceQuota } from "../api/namespaces.js";
-import type { KubernetesObject } from "../api/objects.js";
-import type { PodSpec } from "../api/pods.js";
-import { qosClassOf } from "../api/qos.js";
-import { SECURITY_LEVELS, type SecurityLevel, securityViolation } from "../api/security.js";
-import { isTolerated, type TaintEffect, type Toleration } from "../api/tolerations.js";
-import { TAINT_MEMORY_PRESSURE, TAINT_NOT_READY, TAINT_UNREACHABLE } from "../api/well-known.js";
-import type { Problems } from "../read/problems.js";
-import { initialPodCount } from "./desired-pods.js";
-import { LimitRanges } from "./limit-ranges.js";
-import { isManagedByOperator } from "./operator-managed.js";
-import { Quotas } from "./quotas.js";
-import { RuntimeClasses } from "./runtime-classes.js";
-import { isWorkload, managedBy, podSpecOf } from "./workload-kinds.js";
+import { type PodRejection, rejectionReason } from "../../base/metrics/pod-rejection.ts";
+import { severityFor } from "../../base/problem.ts";
+import { closestOf } from "../../base/spelling.ts";
+import type { WarningKind } from "../../base/warnings.ts";
+import type { Container } from "../api/containers.ts";
+import type { PriorityClass } from "../api/disruptions.ts";
+import { DAPR, isProxyContainer } from "../api/meshes.ts";
+import type { ResourceQuota } from "../api/namespaces.ts";
+import type { KubernetesObject } from "../api/objects.ts";
+import type { PodSpec } from "../api/pods.ts";
+import { qosClassOf } from "../api/qos.ts";
+import { SECURITY_LEVELS, type SecurityLevel, securityViolation } from "../api/security.ts";
+import { isTolerated, type TaintEffect, type Toleration } from "../api/tolerations.ts";
+import { TAINT_MEMORY_PRESSURE, TAINT_NOT_READY, TAINT_UNREACHABLE } from "../api/well-known.ts";
+import type { Problems } from "../read/problems.ts";
+import { initialPodCount } from "./desired-pods.ts";
+import { LimitRanges } from "./limit-ranges.ts";
+import { isManagedByOperator } from "./operator-managed.ts";
+import { Quotas } from "./quotas.ts";
+import { RuntimeClasses } from "./runtime-classes.ts";
+import { isWorkload, managedBy, podSpecOf } from "./workload-kinds.ts";
 
 /** The built-in PriorityClasses (pkg/apis/scheduling/v1/helpers.go). */
 export const SYSTEM_PRIORITY_CLASSES: ReadonlyMap<string, number> = new Map([

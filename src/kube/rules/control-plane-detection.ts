@@ -6,8 +6,8 @@
  * for Nodes in Kubernetes": those distributions label their etcd nodes. kubeadm, Talos and OpenShift have no
  * such label and run etcd on every control plane node by default.
  */
-import type { Node } from "../api/nodes.js";
-import { controlPlaneNodes, namesWithRole, type Product, productOf } from "../providers/products.js";
+import type { Node } from "../api/nodes.ts";
+import { controlPlaneNodes, namesWithRole, type Product, productOf } from "../providers/products.ts";
 
 export type DetectedControlPlane = {
   /** The product's name, such as "EKS" or "k3s", if the nodes reveal it. */

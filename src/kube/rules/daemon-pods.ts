@@ -1,7 +1,7 @@
 /** Which nodes get a pod of a DaemonSet, and what the controller adds to that pod (pkg/controller/daemon). */
-import type { Affinity } from "../api/affinity.js";
-import type { PodSpec, PodTemplate } from "../api/pods.js";
-import { type Taint, type Toleration, untoleratedTaints } from "../api/tolerations.js";
+import type { Affinity } from "../api/affinity.ts";
+import type { PodSpec, PodTemplate } from "../api/pods.ts";
+import { type Taint, type Toleration, untoleratedTaints } from "../api/tolerations.ts";
 import {
   TAINT_DISK_PRESSURE,
   TAINT_MEMORY_PRESSURE,
@@ -10,7 +10,7 @@ import {
   TAINT_PID_PRESSURE,
   TAINT_UNREACHABLE,
   TAINT_UNSCHEDULABLE,
-} from "../api/well-known.js";
+} from "../api/well-known.ts";
 
 export interface DaemonEligibility {
   /** The node should get a pod. */

@@ -1,9 +1,9 @@
 /** How many pods a workload wants, and the names and labels that its controller gives them. */
-import { unreachable } from "../../base/assert.js";
-import type { Labels } from "../api/metadata.js";
-import type { PodTemplate } from "../api/pods.js";
-import type { WorkloadObject } from "../api/workloads.js";
-import { type ManagedBy, withController } from "./workload-kinds.js";
+import { unreachable } from "../../base/assert.ts";
+import type { Labels } from "../api/metadata.ts";
+import type { PodTemplate } from "../api/pods.ts";
+import type { WorkloadObject } from "../api/workloads.ts";
+import { type ManagedBy, withController } from "./workload-kinds.ts";
 
 /**
  * Returns how many pods a workload wants when it is applied to a cluster that has none of its pods. Returns undefined

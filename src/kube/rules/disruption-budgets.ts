@@ -1,9 +1,9 @@
 /** The status of a PodDisruptionBudget, as the disruption controller computes it (pkg/controller/disruption). */
 
-import type { BudgetLimit } from "../../base/metrics/cause-facts.js";
-import type { PodDisruptionBudget } from "../api/disruptions.js";
-import { type IntOrPercent, intOrPercentText, resolveIntOrPercent } from "../api/int-or-percent.js";
-import { subjectOf } from "./workload-kinds.js";
+import type { BudgetLimit } from "../../base/metrics/cause-facts.ts";
+import type { PodDisruptionBudget } from "../api/disruptions.ts";
+import { type IntOrPercent, intOrPercentText, resolveIntOrPercent } from "../api/int-or-percent.ts";
+import { subjectOf } from "./workload-kinds.ts";
 
 export interface BudgetSpec {
   readonly minAvailable?: IntOrPercent | undefined;

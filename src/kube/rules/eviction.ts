@@ -1,7 +1,7 @@
 /** Which pods `kubectl drain` tries to evict, and which evictions the API server grants. */
-import type { Labels } from "../api/metadata.js";
-import { isMirrorPod, isTerminal, type PodPhase } from "../api/pods.js";
-import type { BudgetStatus } from "./disruption-budgets.js";
+import type { Labels } from "../api/metadata.ts";
+import { isMirrorPod, isTerminal, type PodPhase } from "../api/pods.ts";
+import type { BudgetStatus } from "./disruption-budgets.ts";
 
 /**
  * Decides whether `kubectl drain --ignore-daemonsets --delete-emptydir-data --force` evicts a pod. It skips mirror pods,

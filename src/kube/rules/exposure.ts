@@ -1,11 +1,11 @@
 /** Tells from Services, Ingresses and the Gateway API's objects how clients outside the cluster reach each Service. */
-import { type CloudController, cloudControllerOf } from "../api/cloud-providers.js";
-import type { Gateway } from "../api/gateways.js";
-import type { TargetGroupBinding } from "../api/load-balancers.js";
-import type { KubernetesObject } from "../api/objects.js";
-import type { RouteObject } from "../api/routes.js";
-import type { Service } from "../api/services.js";
-import { ANNOTATION_INGRESS_CLASS } from "../api/well-known.js";
+import { type CloudController, cloudControllerOf } from "../api/cloud-providers.ts";
+import type { Gateway } from "../api/gateways.ts";
+import type { TargetGroupBinding } from "../api/load-balancers.ts";
+import type { KubernetesObject } from "../api/objects.ts";
+import type { RouteObject } from "../api/routes.ts";
+import type { Service } from "../api/services.ts";
+import { ANNOTATION_INGRESS_CLASS } from "../api/well-known.ts";
 
 export interface Exposure {
   readonly service: Service;

@@ -3,13 +3,13 @@
  * and limits, and then checks the minimums, maximums and ratios.
  */
 
-import { formatQuantity, type Quantity } from "../../base/units/quantity.js";
-import type { Container } from "../api/containers.js";
-import { addResources, type ResourceList } from "../api/metadata.js";
-import type { LimitRange } from "../api/namespaces.js";
-import type { KubernetesObject } from "../api/objects.js";
-import type { PodSpec } from "../api/pods.js";
-import { podLevelResources } from "../read/kinds/resources.js";
+import { formatQuantity, type Quantity } from "../../base/units/quantity.ts";
+import type { Container } from "../api/containers.ts";
+import { addResources, type ResourceList } from "../api/metadata.ts";
+import type { LimitRange } from "../api/namespaces.ts";
+import type { KubernetesObject } from "../api/objects.ts";
+import type { PodSpec } from "../api/pods.ts";
+import { podLevelResources } from "../read/kinds/resources.ts";
 
 /** The LimitRanges in a set of objects, indexed by namespace. */
 export class LimitRanges {

@@ -1,5 +1,5 @@
 /** Finds the VirtualService and the DestinationRules by which Istio's proxies route the requests for a Service. */
-import { isDeepEqual } from "../../base/units/plain-data.js";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
 import {
   type DestinationRule,
   isMeshObject,
@@ -7,10 +7,10 @@ import {
   type MeshRule,
   type TrafficPolicy,
   type VirtualService,
-} from "../api/meshes.js";
-import type { Labels } from "../api/metadata.js";
-import type { KubernetesObject } from "../api/objects.js";
-import type { Service } from "../api/services.js";
+} from "../api/meshes.ts";
+import type { Labels } from "../api/metadata.ts";
+import type { KubernetesObject } from "../api/objects.ts";
+import type { Service } from "../api/services.ts";
 
 export interface IstioDestination {
   readonly service: Service;

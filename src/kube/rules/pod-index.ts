@@ -1,13 +1,13 @@
 /** Finds the pods that a selector matches before any pod exists, from the templates and the bare pods of the input. */
 
-import type { LabelSelector, Labels } from "../api/metadata.js";
-import type { KubernetesObject } from "../api/objects.js";
-import { isTerminal, type PodTemplate } from "../api/pods.js";
-import { compileLabelSelector } from "../api/selectors.js";
-import type { Service } from "../api/services.js";
-import { statefulPodLabels, statefulPodName } from "./desired-pods.js";
-import { topControllers } from "./snapshot/workloads.js";
-import { isWorkload, managedBy } from "./workload-kinds.js";
+import type { LabelSelector, Labels } from "../api/metadata.ts";
+import type { KubernetesObject } from "../api/objects.ts";
+import { isTerminal, type PodTemplate } from "../api/pods.ts";
+import { compileLabelSelector } from "../api/selectors.ts";
+import type { Service } from "../api/services.ts";
+import { statefulPodLabels, statefulPodName } from "./desired-pods.ts";
+import { topControllers } from "./snapshot/workloads.ts";
+import { isWorkload, managedBy } from "./workload-kinds.ts";
 
 /** A pod, or the pods of a template. */
 export interface PodSource extends PodTemplate {

@@ -1,8 +1,8 @@
 /** Which admission webhooks the API server calls for a write (apiserver/pkg/admission/plugin/webhook/predicates). */
-import type { LabelSelector, Labels } from "../api/metadata.js";
-import type { KubernetesObject } from "../api/objects.js";
-import { compileLabelSelector, type LabelsMatcher } from "../api/selectors.js";
-import type { Webhook } from "../api/webhooks.js";
+import type { LabelSelector, Labels } from "../api/metadata.ts";
+import type { KubernetesObject } from "../api/objects.ts";
+import { compileLabelSelector, type LabelsMatcher } from "../api/selectors.ts";
+import type { Webhook } from "../api/webhooks.ts";
 
 /** The label that holds a namespace's name (NamespaceDefaultLabelName). */
 export const NAMESPACE_NAME = "kubernetes.io/metadata.name";

@@ -3,13 +3,13 @@
  * not created, and its controller keeps retrying. A workload therefore gets only as many replicas as fit.
  */
 
-import { formatQuantity, type Quantity } from "../../base/units/quantity.js";
-import { addResources, type ResourceList } from "../api/metadata.js";
-import type { QuotaScope, ResourceQuota } from "../api/namespaces.js";
-import type { KubernetesObject } from "../api/objects.js";
-import type { PodSpec } from "../api/pods.js";
-import { qosClassOf } from "../api/qos.js";
-import { amountsOf } from "./limit-ranges.js";
+import { formatQuantity, type Quantity } from "../../base/units/quantity.ts";
+import { addResources, type ResourceList } from "../api/metadata.ts";
+import type { QuotaScope, ResourceQuota } from "../api/namespaces.ts";
+import type { KubernetesObject } from "../api/objects.ts";
+import type { PodSpec } from "../api/pods.ts";
+import { qosClassOf } from "../api/qos.ts";
+import { amountsOf } from "./limit-ranges.ts";
 
 const ONE = 1_000_000_000n;
 const OBJECT_COUNT = "count/pods";

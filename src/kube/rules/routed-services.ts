@@ -1,8 +1,8 @@
 /** Finds the Services whose requests a route or a mesh rule can change. */
 
-import type { KubernetesObject } from "../api/objects.js";
-import type { RouteRule } from "../api/routes.js";
-import { subjectOf } from "./workload-kinds.js";
+import type { KubernetesObject } from "../api/objects.ts";
+import type { RouteRule } from "../api/routes.ts";
+import { subjectOf } from "./workload-kinds.ts";
 
 /** Returns their subjects, or undefined if a wildcard leaves them open. A Service stands for itself. */
 export function routedServices(object: KubernetesObject): string[] | undefined {

@@ -2,12 +2,12 @@
  * The RuntimeClass admission plugin (plugin/pkg/admission/runtimeclass), which adds a class's overhead and
  * scheduling constraints to its pods.
  */
-import { severityFor } from "../../base/problem.js";
-import type { WarningKind } from "../../base/warnings.js";
-import type { KubernetesObject } from "../api/objects.js";
-import type { PodSpec } from "../api/pods.js";
-import { type RuntimeClass, withRuntimeClass } from "../api/runtime-classes.js";
-import type { Problems } from "../read/problems.js";
+import { severityFor } from "../../base/problem.ts";
+import type { WarningKind } from "../../base/warnings.ts";
+import type { KubernetesObject } from "../api/objects.ts";
+import type { PodSpec } from "../api/pods.ts";
+import { type RuntimeClass, withRuntimeClass } from "../api/runtime-classes.ts";
+import type { Problems } from "../read/problems.ts";
 
 export class RuntimeClasses {
   readonly #classes: ReadonlyMap<string, RuntimeClass>;

@@ -1,10 +1,10 @@
 /** Decides from the manifests alone which Services have clients, and where those clients are. */
-import type { KubernetesObject } from "../api/objects.js";
-import type { Service, ServicePort } from "../api/services.js";
-import { exposingRoutes } from "./exposure.js";
-import { ownersOf, PodIndex, type PodSource } from "./pod-index.js";
-import { targetContainer } from "./target-ports.js";
-import { isWorkload, workloadSize } from "./workload-kinds.js";
+import type { KubernetesObject } from "../api/objects.ts";
+import type { Service, ServicePort } from "../api/services.ts";
+import { exposingRoutes } from "./exposure.ts";
+import { ownersOf, PodIndex, type PodSource } from "./pod-index.ts";
+import { targetContainer } from "./target-ports.ts";
+import { isWorkload, workloadSize } from "./workload-kinds.ts";
 
 /**
  * - `outside`: a LoadBalancer or NodePort Service, or the backend of an Ingress, HTTPRoute or TargetGroupBinding.

@@ -1,8 +1,8 @@
-import { driverOf } from "../api/migrated-volumes.js";
-import type { KubernetesObject } from "../api/objects.js";
-import { isNodeLocal, isZonal } from "../api/provisioners.js";
-import { defaultClassOf, hasOneLonghornReplica } from "../api/storage.js";
-import { podSpecOf } from "./workload-kinds.js";
+import { driverOf } from "../api/migrated-volumes.ts";
+import type { KubernetesObject } from "../api/objects.ts";
+import { isNodeLocal, isZonal } from "../api/provisioners.ts";
+import { defaultClassOf, hasOneLonghornReplica } from "../api/storage.ts";
+import { podSpecOf } from "./workload-kinds.ts";
 
 /**
  * Names the Immediate classes from which `users` need new volumes, although nothing in `objects` tells where those

@@ -1,7 +1,7 @@
 /** Finds the workloads whose volumes come from a StorageClass. */
-import type { KubernetesObject } from "../api/objects.js";
-import type { StorageClass } from "../api/storage.js";
-import { isScalable, subjectOf } from "./workload-kinds.js";
+import type { KubernetesObject } from "../api/objects.ts";
+import type { StorageClass } from "../api/storage.ts";
+import { isScalable, subjectOf } from "./workload-kinds.ts";
 
 /** Returns their subjects. */
 export function usersOfClass(

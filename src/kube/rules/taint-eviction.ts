@@ -1,7 +1,7 @@
 /** When the taint eviction controller (pkg/controller/tainteviction) deletes a pod. */
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { type Taint, type Toleration, toleratesTaint } from "../api/tolerations.js";
-import { TAINT_UNREACHABLE } from "../api/well-known.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { type Taint, type Toleration, toleratesTaint } from "../api/tolerations.ts";
+import { TAINT_UNREACHABLE } from "../api/well-known.ts";
 
 /**
  * Returns how long a pod with these tolerations may stay on a node with these NoExecute taints. Only the first

@@ -1,7 +1,7 @@
 /** Relates the ports of a Service to the ports that containers declare. */
-import type { Container } from "../api/containers.js";
-import { type PodSpec, sidecarsOf } from "../api/pods.js";
-import type { ServicePort } from "../api/services.js";
+import type { Container } from "../api/containers.ts";
+import { type PodSpec, sidecarsOf } from "../api/pods.ts";
+import type { ServicePort } from "../api/services.ts";
 
 /** The containers that run for as long as the pod does. */
 export function runningContainers(spec: PodSpec): Container[] {

@@ -4,12 +4,12 @@
  * A named `targetPort` that no pod declares gets no endpoints, which is certain. A number is used whether or not a
  * container declares it, and many containers listen on ports that they do not declare, so a number shows nothing.
  */
-import type { Severity } from "../../base/check/result.js";
-import type { Service, ServicePort } from "../api/services.js";
-import { isManagedByOperator } from "./operator-managed.js";
-import type { PodIndex, PodSource } from "./pod-index.js";
-import { isMetricsPort, type ServiceClients } from "./service-clients.js";
-import { targetContainer } from "./target-ports.js";
+import type { Severity } from "../../base/check/result.ts";
+import type { Service, ServicePort } from "../api/services.ts";
+import { isManagedByOperator } from "./operator-managed.ts";
+import type { PodIndex, PodSource } from "./pod-index.ts";
+import { isMetricsPort, type ServiceClients } from "./service-clients.ts";
+import { targetContainer } from "./target-ports.ts";
 
 export interface MissedPorts {
   readonly missed: readonly ServicePort[];

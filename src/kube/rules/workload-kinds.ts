@@ -6,9 +6,9 @@
  * resource that behaves like a built-in kind needs only an entry here and a member in `WorkloadObject`.
  */
 
-import { formatSubject, parseSubject } from "../../base/metrics/subject.js";
-import type { KubernetesObject } from "../api/objects.js";
-import type { PodSpec } from "../api/pods.js";
+import { formatSubject, parseSubject } from "../../base/metrics/subject.ts";
+import type { KubernetesObject } from "../api/objects.ts";
+import type { PodSpec } from "../api/pods.ts";
 import type {
   DaemonSet,
   Deployment,
@@ -16,8 +16,8 @@ import type {
   ReplicaSet,
   StatefulSet,
   WorkloadObject,
-} from "../api/workloads.js";
-import type { Field } from "../read/field.js";
+} from "../api/workloads.ts";
+import type { Field } from "../read/field.ts";
 import {
   readDaemonSet,
   readDeployment,
@@ -25,7 +25,7 @@ import {
   readReplicaSet,
   readReplicationController,
   readStatefulSet,
-} from "../read/kinds/workloads.js";
+} from "../read/kinds/workloads.ts";
 
 export interface WorkloadKind<Workload = WorkloadObject> {
   readonly apiVersion: string;

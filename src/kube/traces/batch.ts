@@ -1,5 +1,5 @@
 /** Importers for traces that have one row per task: Alibaba 2018 and Azure packing. */
-import type { TableReader, TraceContext, TraceFormat } from "./format.js";
+import type { TableReader, TraceContext, TraceFormat } from "./format.ts";
 
 /** The values with which the Alibaba trace marks an invalid memory size (trace_2018.md). */
 const INVALID_MEMORY: readonly number[] = [-1, 101];

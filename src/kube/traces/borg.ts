@@ -1,7 +1,7 @@
 /**
  * Importers for Google's Borg traces, which have one event for each state change of a task, in time order.
  */
-import type { TraceContext, TraceFormat, TraceTask } from "./format.js";
+import type { TraceContext, TraceFormat, TraceTask } from "./format.ts";
 
 /**
  * The timestamps of the 2011 and 2019 traces both start at 600 s. A timestamp of 0 means "before the trace".

@@ -1,5 +1,5 @@
 /** The types and error handling that the importers of published traces share. */
-import type { Problem } from "../../base/problem.js";
+import type { Problem } from "../../base/problem.ts";
 
 /** A group of identical pods that arrive together. */
 export interface TraceTask {

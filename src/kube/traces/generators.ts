@@ -4,14 +4,14 @@
  * cannot change it.
  */
 
-import { assert, unreachable } from "../../base/assert.js";
-import type { Micros } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
-import type { RandomStreams } from "../../engine/random.js";
-import { quantile } from "../../engine/variates.js";
-import type { PodTemplate } from "../api/pods.js";
-import type { Job } from "../api/workloads.js";
-import type { LoggedJob } from "./format.js";
+import { assert, unreachable } from "../../base/assert.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { Variate } from "../../base/units/variate.ts";
+import type { RandomStreams } from "../../engine/random.ts";
+import { quantile } from "../../engine/variates.ts";
+import type { PodTemplate } from "../api/pods.ts";
+import type { Job } from "../api/workloads.ts";
+import type { LoggedJob } from "./format.ts";
 
 /** Determines the arrival times. */
 export type ArrivalProcess =

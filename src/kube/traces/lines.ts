@@ -4,9 +4,9 @@ import {
   type StreamDecoder,
   streamDecoder,
   undecodedMessage,
-} from "../../base/units/text.js";
-import { CsvLines } from "../read/csv-lines.js";
-import type { RowProblems, TableReader } from "./format.js";
+} from "../../base/units/text.ts";
+import { CsvLines } from "../read/csv-lines.ts";
+import type { RowProblems, TableReader } from "./format.ts";
 
 /** Splits chunks of UTF-8 or UTF-16 into lines. It skips empty lines, and keeps the line number in `rows` up to date. */
 export class LineFeeder {

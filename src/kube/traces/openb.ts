@@ -4,16 +4,16 @@
  * resource, counted in thousandths of a GPU, so a node with 8 GPUs has 8000.
  */
 
-import { fromMilli, fromWhole } from "../../base/units/quantity.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { NodeSelectorTerm } from "../api/affinity.js";
-import { newMetadata, type ResourceList } from "../api/metadata.js";
-import type { Node } from "../api/nodes.js";
-import { emptyPodSpec, type PodSpec, type PodTemplate } from "../api/pods.js";
-import { GPU_MILLI, GPU_MILLI_PER_GPU, GPU_MODEL_LABEL, LABEL_HOSTNAME } from "../api/well-known.js";
-import { type CsvRow, readCsv } from "../read/csv.js";
-import type { Problems } from "../read/problems.js";
-import type { ArrivalSpec } from "./generators.js";
+import { fromMilli, fromWhole } from "../../base/units/quantity.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { NodeSelectorTerm } from "../api/affinity.ts";
+import { newMetadata, type ResourceList } from "../api/metadata.ts";
+import type { Node } from "../api/nodes.ts";
+import { emptyPodSpec, type PodSpec, type PodTemplate } from "../api/pods.ts";
+import { GPU_MILLI, GPU_MILLI_PER_GPU, GPU_MODEL_LABEL, LABEL_HOSTNAME } from "../api/well-known.ts";
+import { type CsvRow, readCsv } from "../read/csv.ts";
+import type { Problems } from "../read/problems.ts";
+import type { ArrivalSpec } from "./generators.ts";
 
 export const OPENB_NAMESPACE = "default";
 /** The pod capacity of a node in the experiments of the Fragmentation Gradient Descent (FGD) paper. */

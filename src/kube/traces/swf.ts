@@ -2,7 +2,7 @@
  * Reads the Standard Workload Format 2.2 (www.cs.huji.ac.il/labs/parallel/workload/swf.html). It has 18 columns,
  * comments start with a semicolon, and -1 means unknown. Each job is emitted with one pod for each processor.
  */
-import type { RowProblems, TableReader, TraceContext, TraceFormat, TraceTask } from "./format.js";
+import type { RowProblems, TableReader, TraceContext, TraceFormat, TraceTask } from "./format.ts";
 
 export const swf: TraceFormat = {
   name: "swf",

@@ -1,14 +1,14 @@
 /** The tasks.csv format. `seatrial import` writes it while it reads a trace, and a scenario replays it. */
 
-import { fromMilli, fromWhole } from "../../base/units/quantity.js";
-import { SECOND } from "../../base/units/time.js";
-import { newMetadata } from "../api/metadata.js";
-import { emptyPodSpec, type PodTemplate } from "../api/pods.js";
-import type { Job } from "../api/workloads.js";
-import { type CsvRow, csvRows } from "../read/csv.js";
-import { Problems } from "../read/problems.js";
-import type { LoggedJob, TraceTask } from "./format.js";
-import type { ArrivalClassSpec, ArrivalOrder, ArrivalSpec } from "./generators.js";
+import { fromMilli, fromWhole } from "../../base/units/quantity.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { newMetadata } from "../api/metadata.ts";
+import { emptyPodSpec, type PodTemplate } from "../api/pods.ts";
+import type { Job } from "../api/workloads.ts";
+import { type CsvRow, csvRows } from "../read/csv.ts";
+import { Problems } from "../read/problems.ts";
+import type { LoggedJob, TraceTask } from "./format.ts";
+import type { ArrivalClassSpec, ArrivalOrder, ArrivalSpec } from "./generators.ts";
 
 const COLUMNS = ["at_seconds", "seconds", "pods", "cpu_milli", "memory_mib", "priority"] as const;
 

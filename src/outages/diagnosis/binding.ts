@@ -9,8 +9,8 @@ import type {
   ReasonCode,
   ReasonCount,
   SchedulerReason,
-} from "../../base/metrics/pending-reasons.js";
-import { CONTROL_PLANE_TAINTS } from "../../kube/api/well-known.js";
+} from "../../base/metrics/pending-reasons.ts";
+import { CONTROL_PLANE_TAINTS } from "../../kube/api/well-known.ts";
 
 /**
  * If a pod is rejected for several reasons, the one with the highest `rank` binds. Reasons such as insufficient

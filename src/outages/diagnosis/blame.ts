@@ -1,15 +1,15 @@
 /** Names the field behind each root cause. It is undefined if no single field would change the outcome. */
 
-import { unreachable } from "../../base/assert.js";
-import type { Shortage } from "../../base/metrics/cause-facts.js";
-import type { ReasonCode } from "../../base/metrics/pending-reasons.js";
-import type { Setting } from "../../base/metrics/settings.js";
-import type { Slowness } from "../../base/metrics/state-facts.js";
-import { formatSubject, parseSubject } from "../../base/metrics/subject.js";
-import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
-import type { Binding } from "./binding.js";
-import { resourceOfPressure } from "./rejections.js";
-import type { BlamedField, Root } from "./types.js";
+import { unreachable } from "../../base/assert.ts";
+import type { Shortage } from "../../base/metrics/cause-facts.ts";
+import type { ReasonCode } from "../../base/metrics/pending-reasons.ts";
+import type { Setting } from "../../base/metrics/settings.ts";
+import type { Slowness } from "../../base/metrics/state-facts.ts";
+import { formatSubject, parseSubject } from "../../base/metrics/subject.ts";
+import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.ts";
+import type { Binding } from "./binding.ts";
+import { resourceOfPressure } from "./rejections.ts";
+import type { BlamedField, Root } from "./types.ts";
 
 /** `workload` is the object of the cause. */
 export function fieldOfRoot(root: Root, workload: string): BlamedField | undefined {

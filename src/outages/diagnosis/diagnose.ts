@@ -6,21 +6,21 @@
  * is cordoned, because a budget blocks the upgrade". The root decides which field is blamed.
  */
 
-import type { PlacementCause, Shortage } from "../../base/metrics/cause-facts.js";
-import { type Recoveries, USUAL_RECOVERIES } from "../../base/metrics/cause-facts.js";
-import { type CauseKindName, causeKind, isSlowPath } from "../../base/metrics/cause-kinds.js";
-import { type CauseRow, rowsWithin } from "../../base/metrics/causes.js";
-import type { ConditionRow, ProviderCall } from "../../base/metrics/conditions.js";
-import type { PendingReasons, ReasonCode } from "../../base/metrics/pending-reasons.js";
-import { idleSinceUs } from "../../base/metrics/runbooks.js";
-import { placeOfSetting, type Setting } from "../../base/metrics/settings.js";
-import { MINUTE } from "../../base/units/time.js";
-import { type Binding, bindingOf } from "./binding.js";
-import { fieldOfRoot, strategyOf } from "./blame.js";
-import { earlierRestoresOf } from "./earlier-restores.js";
-import { mainCause } from "./main-cause.js";
-import { resourceOfPressure } from "./rejections.js";
-import { stagesOf } from "./stages.js";
+import type { PlacementCause, Shortage } from "../../base/metrics/cause-facts.ts";
+import { type Recoveries, USUAL_RECOVERIES } from "../../base/metrics/cause-facts.ts";
+import { type CauseKindName, causeKind, isSlowPath } from "../../base/metrics/cause-kinds.ts";
+import { type CauseRow, rowsWithin } from "../../base/metrics/causes.ts";
+import type { ConditionRow, ProviderCall } from "../../base/metrics/conditions.ts";
+import type { PendingReasons, ReasonCode } from "../../base/metrics/pending-reasons.ts";
+import { idleSinceUs } from "../../base/metrics/runbooks.ts";
+import { placeOfSetting, type Setting } from "../../base/metrics/settings.ts";
+import { MINUTE } from "../../base/units/time.ts";
+import { type Binding, bindingOf } from "./binding.ts";
+import { fieldOfRoot, strategyOf } from "./blame.ts";
+import { earlierRestoresOf } from "./earlier-restores.ts";
+import { mainCause } from "./main-cause.ts";
+import { resourceOfPressure } from "./rejections.ts";
+import { stagesOf } from "./stages.ts";
 import type {
   BlamedField,
   DiagnosedPeriod,
@@ -30,7 +30,7 @@ import type {
   OutageDiagnosis,
   RecoveryStep,
   Root,
-} from "./types.js";
+} from "./types.ts";
 
 /** These causes say why lost pods were slow to return, and not why they were lost. */
 const REPLACEMENT_WAITS: readonly CauseKindName[] = [

@@ -1,7 +1,7 @@
 /** Finds how much of the wait for a restore was spent on other stores, because one runbook restores them in turn. */
-import type { DamageFacts } from "../../base/metrics/damage-facts.js";
-import type { RunbookRun } from "../../base/metrics/runbooks.js";
-import type { EarlierRestores } from "./types.js";
+import type { DamageFacts } from "../../base/metrics/damage-facts.ts";
+import type { RunbookRun } from "../../base/metrics/runbooks.ts";
+import type { EarlierRestores } from "./types.ts";
 
 export function earlierRestoresOf(
   { stages }: DamageFacts,

@@ -1,13 +1,13 @@
 /** Finds what a recovery was waiting for when the bound of its objective ran out. */
-import { type CauseRow, rowsWithin } from "../../base/metrics/causes.js";
-import { type FailureRow, outageStartUs } from "../../base/metrics/replication.js";
-import { type Wait, waitsAt } from "../../base/metrics/wait-reasons.js";
-import type { Micros } from "../../base/units/time.js";
-import { mainCause } from "./main-cause.js";
-import { RunConditions } from "./run-conditions.js";
-import { nextReplacementStep, type OutageStage } from "./stages.js";
-import type { DiagnosedRun } from "./types.js";
-import { explainWait, type WaitCause } from "./waits.js";
+import { type CauseRow, rowsWithin } from "../../base/metrics/causes.ts";
+import { type FailureRow, outageStartUs } from "../../base/metrics/replication.ts";
+import { type Wait, waitsAt } from "../../base/metrics/wait-reasons.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { mainCause } from "./main-cause.ts";
+import { RunConditions } from "./run-conditions.ts";
+import { nextReplacementStep, type OutageStage } from "./stages.ts";
+import type { DiagnosedRun } from "./types.ts";
+import { explainWait, type WaitCause } from "./waits.ts";
 
 export interface Expiry {
   /** The workload that was not back, which can be a callee of the objective's workload. */

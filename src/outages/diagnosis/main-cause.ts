@@ -1,5 +1,5 @@
 /** Selects and groups the rows of causes.csv by the requests that they failed. */
-import { type CauseRow, failedIn } from "../../base/metrics/causes.js";
+import { type CauseRow, failedIn } from "../../base/metrics/causes.ts";
 
 /** Returns the largest row of the kind, object, cluster and effect that failed the most requests. */
 export function mainCause<Row extends CauseRow>(rows: readonly Row[]): Row | undefined {

@@ -8,10 +8,10 @@
  * The words for each reason are in report/phrases/rejections.ts, and the advice is in remedies/list/rejections.ts.
  */
 
-import { unreachable } from "../../base/assert.js";
-import type { Shortage } from "../../base/metrics/cause-facts.js";
-import type { SchedulerReason } from "../../base/metrics/pending-reasons.js";
-import type { Binding } from "./binding.js";
+import { unreachable } from "../../base/assert.ts";
+import type { Shortage } from "../../base/metrics/cause-facts.ts";
+import type { SchedulerReason } from "../../base/metrics/pending-reasons.ts";
+import type { Binding } from "./binding.ts";
 
 /** Whether more nodes of an existing type would remove every obstacle. */
 export function moreNodesHelp(binding: Binding): boolean {

@@ -1,8 +1,8 @@
 /** Finds the conditions of a run by their subject and period. */
-import { ownerOf } from "../../base/metrics/bad-states.js";
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { databaseChain } from "./diagnose.js";
-import type { Root } from "./types.js";
+import { ownerOf } from "../../base/metrics/bad-states.ts";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import { databaseChain } from "./diagnose.ts";
+import type { Root } from "./types.ts";
 
 export type ClusterSpan = Pick<ConditionRow, "cluster" | "fromUs" | "untilUs">;
 

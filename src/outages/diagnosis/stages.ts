@@ -6,15 +6,15 @@
  * there is for a drain, a rollout, or an outage that never ended. Every instant of the outage belongs to the next event,
  * so the stages add up to its length.
  */
-import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
-import type { CauseRow } from "../../base/metrics/causes.js";
-import type { CauseName } from "../../base/metrics/conditions.js";
-import { type Milestone, spansUpTo, type UserStage } from "../../base/metrics/recovery-breakdown.js";
-import type { FailureRow, StageName } from "../../base/metrics/replication.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
-import { PROPAGATION_US } from "../propagation.js";
-import type { DiagnosedPeriod, DiagnosedRun } from "./types.js";
+import type { CauseKindName } from "../../base/metrics/cause-kinds.ts";
+import type { CauseRow } from "../../base/metrics/causes.ts";
+import type { CauseName } from "../../base/metrics/conditions.ts";
+import { type Milestone, spansUpTo, type UserStage } from "../../base/metrics/recovery-breakdown.ts";
+import type { FailureRow, StageName } from "../../base/metrics/replication.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.ts";
+import { PROPAGATION_US } from "../propagation.ts";
+import type { DiagnosedPeriod, DiagnosedRun } from "./types.ts";
 
 /** A stage is named after the event that ends it. report/phrases/stages.ts describes each event. */
 export type OutageStage =

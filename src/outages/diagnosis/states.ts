@@ -5,7 +5,7 @@
  * the Jobs of a CronJob overlap. The chain follows the recorded waits (waits.ts) to such a root.
  */
 
-import { unreachable } from "../../base/assert.js";
+import { unreachable } from "../../base/assert.ts";
 import {
   type BadState,
   impliesFailure,
@@ -13,17 +13,17 @@ import {
   isBadState,
   isPending,
   ownerOf,
-} from "../../base/metrics/bad-states.js";
-import { type CauseKindName, causeKind } from "../../base/metrics/cause-kinds.js";
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import type { InjectedFailure } from "../../base/metrics/replication.js";
-import { waitOfCondition } from "../../base/metrics/wait-reasons.js";
-import type { Micros } from "../../base/units/time.js";
-import { fieldOfRoot } from "./blame.js";
-import { scalingChain } from "./diagnose.js";
-import { RunConditions } from "./run-conditions.js";
-import type { DiagnosedRun, Root, StateDiagnosis } from "./types.js";
-import { explainStall, explainWait, UNKNOWN, type WaitCause } from "./waits.js";
+} from "../../base/metrics/bad-states.ts";
+import { type CauseKindName, causeKind } from "../../base/metrics/cause-kinds.ts";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import type { InjectedFailure } from "../../base/metrics/replication.ts";
+import { waitOfCondition } from "../../base/metrics/wait-reasons.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { fieldOfRoot } from "./blame.ts";
+import { scalingChain } from "./diagnose.ts";
+import { RunConditions } from "./run-conditions.ts";
+import type { DiagnosedRun, Root, StateDiagnosis } from "./types.ts";
+import { explainStall, explainWait, UNKNOWN, type WaitCause } from "./waits.ts";
 
 /** `endUs` is the end of the run. The diagnoses are in the order of the conditions. */
 export function diagnoseStates(run: DiagnosedRun, endUs: Micros): StateDiagnosis[] {

@@ -1,6 +1,6 @@
 /** What a diagnosis consists of. It is data; root-text.ts and stage-text.ts put it into words. */
 
-import type { BadState } from "../../base/metrics/bad-states.js";
+import type { BadState } from "../../base/metrics/bad-states.ts";
 import type {
   BudgetLimit,
   CauseFacts,
@@ -9,24 +9,24 @@ import type {
   Recoveries,
   Shortage,
   StoreRecoveryStep,
-} from "../../base/metrics/cause-facts.js";
-import type { Cause, CauseRow } from "../../base/metrics/causes.js";
+} from "../../base/metrics/cause-facts.ts";
+import type { Cause, CauseRow } from "../../base/metrics/causes.ts";
 import type {
   CauseName,
   ConditionFacts,
   ConditionRow,
   DatabaseFacts,
   LaunchOutcome,
-} from "../../base/metrics/conditions.js";
-import type { DamageFacts } from "../../base/metrics/damage-facts.js";
-import type { PodRejection } from "../../base/metrics/pod-rejection.js";
-import type { Replication } from "../../base/metrics/replication.js";
-import type { Setting } from "../../base/metrics/settings.js";
-import type { CapacityHolder, Slowness } from "../../base/metrics/state-facts.js";
-import type { RolloutWait } from "../../base/metrics/wait-reasons.js";
-import type { Micros } from "../../base/units/time.js";
-import type { Binding } from "./binding.js";
-import type { TimedStage } from "./stages.js";
+} from "../../base/metrics/conditions.ts";
+import type { DamageFacts } from "../../base/metrics/damage-facts.ts";
+import type { PodRejection } from "../../base/metrics/pod-rejection.ts";
+import type { Replication } from "../../base/metrics/replication.ts";
+import type { Setting } from "../../base/metrics/settings.ts";
+import type { CapacityHolder, Slowness } from "../../base/metrics/state-facts.ts";
+import type { RolloutWait } from "../../base/metrics/wait-reasons.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { Binding } from "./binding.ts";
+import type { TimedStage } from "./stages.ts";
 
 /** The tables of a run that a diagnosis reads. */
 export type DiagnosedRun = Partial<

@@ -1,18 +1,18 @@
 /** Explains a wait by the reason that its component reported, and a stalled rollout by the wait that it waited on. */
-import { unreachable } from "../../base/assert.js";
-import { ownerOf } from "../../base/metrics/bad-states.js";
-import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
-import type { Cause } from "../../base/metrics/causes.js";
-import type { ConditionRow, LaunchCount, LaunchOutcome } from "../../base/metrics/conditions.js";
-import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
-import type { PodProblem } from "../../base/metrics/state-facts.js";
-import { storageCause } from "../../base/metrics/storage-faults.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { lostNodesOf, type WaitReason } from "../../base/metrics/wait-reasons.js";
-import { listText } from "../../base/words.js";
-import { CROWDING, pendingChain, shortageRoot, webhookRoot } from "./diagnose.js";
-import type { ClusterSpan, RunConditions } from "./run-conditions.js";
-import type { Root, StateDiagnosis } from "./types.js";
+import { unreachable } from "../../base/assert.ts";
+import { ownerOf } from "../../base/metrics/bad-states.ts";
+import type { CauseKindName } from "../../base/metrics/cause-kinds.ts";
+import type { Cause } from "../../base/metrics/causes.ts";
+import type { ConditionRow, LaunchCount, LaunchOutcome } from "../../base/metrics/conditions.ts";
+import type { PendingReasons } from "../../base/metrics/pending-reasons.ts";
+import type { PodProblem } from "../../base/metrics/state-facts.ts";
+import { storageCause } from "../../base/metrics/storage-faults.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { lostNodesOf, type WaitReason } from "../../base/metrics/wait-reasons.ts";
+import { listText } from "../../base/words.ts";
+import { CROWDING, pendingChain, shortageRoot, webhookRoot } from "./diagnose.ts";
+import type { ClusterSpan, RunConditions } from "./run-conditions.ts";
+import type { Root, StateDiagnosis } from "./types.ts";
 
 export type WaitCause = Pick<StateDiagnosis, "cause" | "chain">;
 

@@ -11,18 +11,18 @@
  */
 
 import { deviation, greatest, least, max, min } from "d3-array";
-import { present } from "../../base/assert.js";
-import { sumOf } from "../../base/units/lists.js";
-import { type RandomStream, RandomStreams } from "../../engine/random.js";
-import type { NamedLoss } from "../../outages/survivals.js";
-import { afterLoss } from "../after-loss.js";
-import type { PlacedPod, PlacementCluster } from "../cluster.js";
-import { slotsOn } from "../counting.js";
-import { isDaemonPod } from "../nodes.js";
-import { largestFirst, randomOrder, type Sorting } from "../orders.js";
-import { pendingPods } from "../schedule.js";
-import { type LossRules, type LossShortfall, nodesFor } from "./hard-cases.js";
-import { lacksOnlyNodes, type RivalWorkloads, workloadKeyOf } from "./rivals.js";
+import { present } from "../../base/assert.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import { type RandomStream, RandomStreams } from "../../engine/random.ts";
+import type { NamedLoss } from "../../outages/survivals.ts";
+import { afterLoss } from "../after-loss.ts";
+import type { PlacedPod, PlacementCluster } from "../cluster.ts";
+import { slotsOn } from "../counting.ts";
+import { isDaemonPod } from "../nodes.ts";
+import { largestFirst, randomOrder, type Sorting } from "../orders.ts";
+import { pendingPods } from "../schedule.ts";
+import { type LossRules, type LossShortfall, nodesFor } from "./hard-cases.ts";
+import { lacksOnlyNodes, type RivalWorkloads, workloadKeyOf } from "./rivals.ts";
 import {
   hasAmpleSlots,
   hasEnoughSlots,
@@ -30,7 +30,7 @@ import {
   type PlaceAgain,
   roundingDeviation,
   type SlotsAttempt,
-} from "./spare-slots.js";
+} from "./spare-slots.ts";
 
 /** The orders for each tenant. They get fewer above a budget of orders times pods, which the tenants share. */
 const [ORDERS_MIN, ORDERS_MAX, ORDERED_PODS_MAX] = [4, 64, 8_000];

@@ -3,21 +3,21 @@
  * Neither depends on the node counts. Every figure errs on the side of fitting, so that a lower bound can be built
  * from them.
  */
-import { formatQuantity, fromMilli, fromWhole } from "../../base/units/quantity.js";
-import type { Node } from "../../kube/api/nodes.js";
-import type { Pod } from "../../kube/api/pods.js";
-import { isTolerated, untoleratedTaints } from "../../kube/api/tolerations.js";
-import { LABEL_POD_TEMPLATE_HASH } from "../../kube/api/well-known.js";
-import { targetNodeOf } from "../../kube/rules/daemon-pods.js";
-import { compileNode } from "../../policies/framework/node.js";
-import type { PodShape } from "../../policies/framework/pod-info.js";
-import type { NodeInfo } from "../../policies/framework/view.js";
-import { LABEL_HOSTNAME, LABEL_RACK } from "../../topology/topology.js";
-import type { PlacedPod, PlacementCluster } from "../cluster.js";
-import { CORDON } from "../displacement.js";
-import { isDaemonPod } from "../nodes.js";
-import { DeviceDemand } from "./device-demand.js";
-import { drainable } from "./drains.js";
+import { formatQuantity, fromMilli, fromWhole } from "../../base/units/quantity.ts";
+import type { Node } from "../../kube/api/nodes.ts";
+import type { Pod } from "../../kube/api/pods.ts";
+import { isTolerated, untoleratedTaints } from "../../kube/api/tolerations.ts";
+import { LABEL_POD_TEMPLATE_HASH } from "../../kube/api/well-known.ts";
+import { targetNodeOf } from "../../kube/rules/daemon-pods.ts";
+import { compileNode } from "../../policies/framework/node.ts";
+import type { PodShape } from "../../policies/framework/pod-info.ts";
+import type { NodeInfo } from "../../policies/framework/view.ts";
+import { LABEL_HOSTNAME, LABEL_RACK } from "../../topology/topology.ts";
+import type { PlacedPod, PlacementCluster } from "../cluster.ts";
+import { CORDON } from "../displacement.ts";
+import { isDaemonPod } from "../nodes.ts";
+import { DeviceDemand } from "./device-demand.ts";
+import { drainable } from "./drains.ts";
 
 /** Amounts by resource name, in millicores for CPU and in whole units otherwise. `pods` counts pod slots. */
 export type ResourceAmounts = ReadonlyMap<string, number>;

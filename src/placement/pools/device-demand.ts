@@ -1,8 +1,8 @@
 /** Expresses devices as countable resources, so that the lower bound of a plan accounts for them. */
-import { candidatesFor } from "../../policies/devices/candidates.js";
-import type { DeviceState } from "../../policies/devices/device-state.js";
-import type { PodInfo } from "../../policies/framework/pod-info.js";
-import type { NodeInfo } from "../../policies/framework/view.js";
+import { candidatesFor } from "../../policies/devices/candidates.ts";
+import type { DeviceState } from "../../policies/devices/device-state.ts";
+import type { PodInfo } from "../../policies/framework/pod-info.ts";
+import type { NodeInfo } from "../../policies/framework/view.ts";
 
 export class DeviceDemand {
   readonly #devices: DeviceState;

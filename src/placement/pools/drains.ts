@@ -1,17 +1,17 @@
 /** Decides whether the drains of a planned cluster end. A PodDisruptionBudget holds a drain until replacements run. */
 
-import type { Node } from "../../kube/api/nodes.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { Pod } from "../../kube/api/pods.js";
-import { isControlPlaneRole } from "../../kube/api/well-known.js";
-import { LABEL_POOL, LABEL_ZONE } from "../../topology/topology.js";
-import { podsToPlace } from "../after-loss.js";
-import { Budgets } from "../budgets.js";
-import type { PlacedPod, PlacementCluster } from "../cluster.js";
-import { Displacement } from "../displacement.js";
-import { isDrained } from "../nodes.js";
-import type { Placer } from "../sampling/placer.js";
-import { scheduleAfterChanges } from "../schedule-after-changes.js";
+import type { Node } from "../../kube/api/nodes.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { Pod } from "../../kube/api/pods.ts";
+import { isControlPlaneRole } from "../../kube/api/well-known.ts";
+import { LABEL_POOL, LABEL_ZONE } from "../../topology/topology.ts";
+import { podsToPlace } from "../after-loss.ts";
+import { Budgets } from "../budgets.ts";
+import type { PlacedPod, PlacementCluster } from "../cluster.ts";
+import { Displacement } from "../displacement.ts";
+import { isDrained } from "../nodes.ts";
+import type { Placer } from "../sampling/placer.ts";
+import { scheduleAfterChanges } from "../schedule-after-changes.ts";
 
 /**
  * Returns the sets of `count` nodes to drain: in each zone the nodes with the most CPU, and the nodes with the most

@@ -3,15 +3,15 @@
  * placements miss a rare one. This check constructs the hard case instead. The scheduler places all other pods anew on
  * the remaining nodes, in the hard orders, and the largest lost pods then need the gaps.
  */
-import type { NamedLoss } from "../../outages/survivals.js";
-import { displace } from "../after-loss.js";
-import type { PlacementCluster } from "../cluster.js";
-import { Displacement } from "../displacement.js";
-import { largestFirst } from "../orders.js";
-import { schedulePending } from "../schedule.js";
-import { byCpu, hardCases, type LossRules, type LossShortfall, nodesFor, replacedOn } from "./hard-cases.js";
-import { type PendingPod, pendingPods } from "./pending-pods.js";
-import { workloadKeyOf } from "./rivals.js";
+import type { NamedLoss } from "../../outages/survivals.ts";
+import { displace } from "../after-loss.ts";
+import type { PlacementCluster } from "../cluster.ts";
+import { Displacement } from "../displacement.ts";
+import { largestFirst } from "../orders.ts";
+import { schedulePending } from "../schedule.ts";
+import { byCpu, hardCases, type LossRules, type LossShortfall, nodesFor, replacedOn } from "./hard-cases.ts";
+import { type PendingPod, pendingPods } from "./pending-pods.ts";
+import { workloadKeyOf } from "./rivals.ts";
 
 /** The budget for one set of node counts, in placements and in placements times pods. */
 const [PLACEMENTS_MIN, PLACED_PODS_MAX] = [2, 3_000];

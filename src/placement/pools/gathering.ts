@@ -5,10 +5,10 @@
  * placements. If today's placements all keep a rule, the planned ones must all keep it. If today's differ from each
  * other, the planned ones may be worse by as much as chance explains, so that a plan buys no nodes for luck.
  */
-import { meanOf } from "../../base/units/lists.js";
-import type { KnownOutage, NamedLoss } from "../../outages/survivals.js";
-import type { PodLayout } from "../sampling/placer.js";
-import type { ReplicaRule } from "./replica-rules.js";
+import { meanOf } from "../../base/units/lists.ts";
+import type { KnownOutage, NamedLoss } from "../../outages/survivals.ts";
+import type { PodLayout } from "../sampling/placer.ts";
+import type { ReplicaRule } from "./replica-rules.ts";
 
 /** One placement, and what it becomes in each drain that is checked. */
 export interface LayoutSample {

@@ -1,11 +1,11 @@
 /** After a loss, the pods that are hardest to replace are the largest of each pool, while their largest nodes are drained. */
-import type { NamedLoss } from "../../outages/survivals.js";
-import type { PlacedPod, PlacementCluster } from "../cluster.js";
-import { asCreated, fateOnFailedNode, type ObjectLookup } from "../displacement.js";
-import { largestFirst } from "../orders.js";
-import { poolOf } from "./drains.js";
-import type { PendingPod, PendingRules } from "./pending-pods.js";
-import type { RivalWorkloads } from "./rivals.js";
+import type { NamedLoss } from "../../outages/survivals.ts";
+import type { PlacedPod, PlacementCluster } from "../cluster.ts";
+import { asCreated, fateOnFailedNode, type ObjectLookup } from "../displacement.ts";
+import { largestFirst } from "../orders.ts";
+import { poolOf } from "./drains.ts";
+import type { PendingPod, PendingRules } from "./pending-pods.ts";
+import type { RivalWorkloads } from "./rivals.ts";
 
 export interface LossRules {
   readonly losses: readonly NamedLoss[];

@@ -3,12 +3,12 @@
  * Most counts that fail do so in the usual placement. The other groups of steps therefore go to workers only after that has
  * passed. The earliest step that finds a shortfall counts, as it does in a single thread.
  */
-import { fail } from "../../base/assert.js";
-import { outcomesOf } from "../../experiments/runner/concurrency.js";
-import type { PoolOptions } from "../../experiments/runner/pool.js";
-import { workerCount } from "../../experiments/runner/worker-count.js";
-import { FITS, type FitResult, type PlanCluster, type PlanClusterData } from "./plan-cluster.js";
-import type { CheckJob, StepShortfall } from "./task.js";
+import { fail } from "../../base/assert.ts";
+import { outcomesOf } from "../../experiments/runner/concurrency.ts";
+import type { PoolOptions } from "../../experiments/runner/pool.ts";
+import { workerCount } from "../../experiments/runner/worker-count.ts";
+import { FITS, type FitResult, type PlanCluster, type PlanClusterData } from "./plan-cluster.ts";
+import type { CheckJob, StepShortfall } from "./task.ts";
 
 type SharedCheck = Omit<CheckJob, "group">;
 

@@ -1,15 +1,15 @@
 /** Decides which Pending pods count against a plan, and says why the scheduler rejects them. */
 
-import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
-import { podSelection } from "../../base/name-pattern.js";
-import type { Pod } from "../../kube/api/pods.js";
-import type { Service } from "../../kube/api/services.js";
-import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
-import { workloadKindOf } from "../../kube/rules/workload-kinds.js";
-import { pendingReasonsOf } from "../../policies/framework/failure.js";
-import { withObstacles } from "../../policies/framework/obstacles.js";
-import type { PlacedPod, PlacementCluster } from "../cluster.js";
-import { workloadOfPod } from "./demand.js";
+import type { PendingReasons } from "../../base/metrics/pending-reasons.ts";
+import { podSelection } from "../../base/name-pattern.ts";
+import type { Pod } from "../../kube/api/pods.ts";
+import type { Service } from "../../kube/api/services.ts";
+import { controllerOf } from "../../kube/rules/snapshot/controllers.ts";
+import { workloadKindOf } from "../../kube/rules/workload-kinds.ts";
+import { pendingReasonsOf } from "../../policies/framework/failure.ts";
+import { withObstacles } from "../../policies/framework/obstacles.ts";
+import type { PlacedPod, PlacementCluster } from "../cluster.ts";
+import { workloadOfPod } from "./demand.ts";
 
 /** A pod that stays Pending. */
 export interface PendingPod {

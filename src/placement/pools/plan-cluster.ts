@@ -4,39 +4,39 @@
  * lost together. It uses the real scheduler logic, but no time passes.
  */
 
-import type { Model } from "../../cluster/model/model.js";
-import { RandomStreams } from "../../engine/random.js";
-import type { Node } from "../../kube/api/nodes.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { Service } from "../../kube/api/services.js";
-import { formatProblem, Problems } from "../../kube/read/problems.js";
-import { controllerOf, keyOf } from "../../kube/rules/snapshot/controllers.js";
-import { topControllers } from "../../kube/rules/snapshot/workloads.js";
-import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.js";
+import type { Model } from "../../cluster/model/model.ts";
+import { RandomStreams } from "../../engine/random.ts";
+import type { Node } from "../../kube/api/nodes.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { Service } from "../../kube/api/services.ts";
+import { formatProblem, Problems } from "../../kube/read/problems.ts";
+import { controllerOf, keyOf } from "../../kube/rules/snapshot/controllers.ts";
+import { topControllers } from "../../kube/rules/snapshot/workloads.ts";
+import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.ts";
 import {
   type KnownOutage,
   type LastingOutage,
   lossesOf,
   type NamedLoss,
   type Survival,
-} from "../../outages/survivals.js";
-import { POLICY_REGISTRY } from "../../policies/registry.js";
-import type { Topology } from "../../topology/topology.js";
-import { afterLoss, keepingBarePods } from "../after-loss.js";
-import { type ClusterOptions, type PlacedPod, PlacementCluster } from "../cluster.js";
-import { Counting } from "../counting.js";
-import { fateOnFailedNode, type ObjectLookup } from "../displacement.js";
-import { isDrained } from "../nodes.js";
-import { HARD_ORDERS, inHardOrder, largestFirst, randomOrder, type Sorting } from "../orders.js";
-import { Placer, type PodLayout } from "../sampling/placer.js";
-import { pendingPods as pendingInCluster } from "../schedule.js";
-import { smallLosses } from "../small-losses.js";
-import { type ChangedSnapshot, whatIf } from "../what-if.js";
-import { closedNodesShortfall } from "./closed-nodes.js";
-import type { Counts } from "./counts.js";
-import { type Demand, demandOf } from "./demand.js";
-import { drainOf, drainSets, mayMoveTracked, permanentRefusals } from "./drains.js";
-import { EvenSpread } from "./even-spread.js";
+} from "../../outages/survivals.ts";
+import { POLICY_REGISTRY } from "../../policies/registry.ts";
+import type { Topology } from "../../topology/topology.ts";
+import { afterLoss, keepingBarePods } from "../after-loss.ts";
+import { type ClusterOptions, type PlacedPod, PlacementCluster } from "../cluster.ts";
+import { Counting } from "../counting.ts";
+import { fateOnFailedNode, type ObjectLookup } from "../displacement.ts";
+import { isDrained } from "../nodes.ts";
+import { HARD_ORDERS, inHardOrder, largestFirst, randomOrder, type Sorting } from "../orders.ts";
+import { Placer, type PodLayout } from "../sampling/placer.ts";
+import { pendingPods as pendingInCluster } from "../schedule.ts";
+import { smallLosses } from "../small-losses.ts";
+import { type ChangedSnapshot, whatIf } from "../what-if.ts";
+import { closedNodesShortfall } from "./closed-nodes.ts";
+import type { Counts } from "./counts.ts";
+import { type Demand, demandOf } from "./demand.ts";
+import { drainOf, drainSets, mayMoveTracked, permanentRefusals } from "./drains.ts";
+import { EvenSpread } from "./even-spread.ts";
 import {
   exposuresOf,
   type Gathering,
@@ -44,22 +44,22 @@ import {
   type LayoutSample,
   outagesOf,
   type RuleExposure,
-} from "./gathering.js";
-import type { BeforeAndAfter, LossRules, LossShortfall } from "./hard-cases.js";
+} from "./gathering.ts";
+import type { BeforeAndAfter, LossRules, LossShortfall } from "./hard-cases.ts";
 import {
   type PendingPod,
   type PendingRuleOptions,
   PendingRules,
   pendingPods,
   selects,
-} from "./pending-pods.js";
-import { inPlanOrder, scheduleAsTheyCome, withoutFileOrder } from "./pod-order.js";
-import { type Pools, poolNodes, poolsOf } from "./pool-nodes.js";
-import type { ReplicaRule } from "./replica-rules.js";
-import { rivalsIn } from "./rivals.js";
-import { type PinnedShortage, shortageOf } from "./shortage.js";
-import { type PlaceAgain, rareShortfall } from "./spare-slots.js";
-import { withVolumeLimits } from "./volume-limits.js";
+} from "./pending-pods.ts";
+import { inPlanOrder, scheduleAsTheyCome, withoutFileOrder } from "./pod-order.ts";
+import { type Pools, poolNodes, poolsOf } from "./pool-nodes.ts";
+import type { ReplicaRule } from "./replica-rules.ts";
+import { rivalsIn } from "./rivals.ts";
+import { type PinnedShortage, shortageOf } from "./shortage.ts";
+import { type PlaceAgain, rareShortfall } from "./spare-slots.ts";
+import { withVolumeLimits } from "./volume-limits.ts";
 
 /** One of several clusters, at its usual size or at the one that the runbooks give it. */
 export interface ClusterPart {

@@ -2,14 +2,14 @@
  * The static model of a scenario with several clusters. Pods never move between clusters, so each one is placed by
  * itself: at its usual size under the losses that leave a part of it, and at the size that the runbooks give it.
  */
-import { assert } from "../../base/assert.js";
-import type { ClusterModel } from "../../cluster/model/clusters.js";
-import type { Model } from "../../cluster/model/model.js";
-import { isScalable, withSize } from "../../kube/rules/workload-kinds.js";
-import { type KnownOutage, lossName, type NamedLoss, type Survival } from "../../outages/survivals.js";
-import { clusterNames } from "../../topology/topology.js";
-import type { Counts } from "./counts.js";
-import { FITS, type FitResult, PlanCluster, type PlanClusterOptions } from "./plan-cluster.js";
+import { assert } from "../../base/assert.ts";
+import type { ClusterModel } from "../../cluster/model/clusters.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { isScalable, withSize } from "../../kube/rules/workload-kinds.ts";
+import { type KnownOutage, lossName, type NamedLoss, type Survival } from "../../outages/survivals.ts";
+import { clusterNames } from "../../topology/topology.ts";
+import type { Counts } from "./counts.ts";
+import { FITS, type FitResult, PlanCluster, type PlanClusterOptions } from "./plan-cluster.ts";
 
 /** It has the nodes and losses of all clusters. Only its `parts` may place pods. */
 export class PlanClusters extends PlanCluster {

@@ -1,11 +1,11 @@
 /** The order of the manifests is an accident, so a plan gives the pods orders of its own. */
-import { sortTexts } from "../../base/units/lists.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { controllerKeyOf, keyOf } from "../../kube/rules/snapshot/controllers.js";
-import type { PlacedPod, PlacementCluster } from "../cluster.js";
-import { isDaemonPod } from "../nodes.js";
-import type { Sorting } from "../orders.js";
-import { schedulePending } from "../schedule.js";
+import { sortTexts } from "../../base/units/lists.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { controllerKeyOf, keyOf } from "../../kube/rules/snapshot/controllers.ts";
+import type { PlacedPod, PlacementCluster } from "../cluster.ts";
+import { isDaemonPod } from "../nodes.ts";
+import type { Sorting } from "../orders.ts";
+import { schedulePending } from "../schedule.ts";
 
 /** Sorts the pods by their controllers. Those of one controller keep the order of their creation. */
 export function withoutFileOrder(objects: readonly KubernetesObject[]): KubernetesObject[] {

@@ -1,10 +1,10 @@
 /** Creates the Node objects of a topology for any number of nodes in each pool. */
 
-import { present } from "../../base/assert.js";
-import { newMetadata } from "../../kube/api/metadata.js";
-import type { Node } from "../../kube/api/nodes.js";
-import { LABEL_HOSTNAME, LABEL_RACK, type Topology, type TopologyNode } from "../../topology/topology.js";
-import type { Counts } from "./counts.js";
+import { present } from "../../base/assert.ts";
+import { newMetadata } from "../../kube/api/metadata.ts";
+import type { Node } from "../../kube/api/nodes.ts";
+import { LABEL_HOSTNAME, LABEL_RACK, type Topology, type TopologyNode } from "../../topology/topology.ts";
+import type { Counts } from "./counts.ts";
 
 /** The nodes of the model by `centre/pool`. The first one of each pool is the template for all. */
 export type Pools = ReadonlyMap<string, readonly TopologyNode[]>;

@@ -2,10 +2,10 @@
  * Says which pods of the databases and brokers must not be lost together. The rules restate those of
  * `cluster/applications` for a placement, in which any member can be the primary.
  */
-import { type ApplicationModel, quorumOf, ROLES } from "../../cluster/applications/rules/model.js";
-import { majorityOf } from "../../cluster/applications/rules/quorum.js";
-import type { Model } from "../../cluster/model/model.js";
-import { managedBy, subjectOf } from "../../kube/rules/workload-kinds.js";
+import { type ApplicationModel, quorumOf, ROLES } from "../../cluster/applications/rules/model.ts";
+import { majorityOf } from "../../cluster/applications/rules/quorum.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { managedBy, subjectOf } from "../../kube/rules/workload-kinds.ts";
 
 /**
  * What a loss must leave of an application:

@@ -1,10 +1,10 @@
 /** Finds the workloads that close nodes to each other, or to their own pods, by a required anti-affinity. */
-import { LABEL_HOSTNAME } from "../../kube/api/well-known.js";
-import { controllerKeyOf } from "../../kube/rules/snapshot/controllers.js";
-import { hasReason, isLackOfResources, type Rejection } from "../../policies/framework/decision.js";
-import { separatingKeys } from "../../policies/framework/separation.js";
-import type { PlacedPod, PlacementCluster } from "../cluster.js";
-import { isDaemonPod } from "../nodes.js";
+import { LABEL_HOSTNAME } from "../../kube/api/well-known.ts";
+import { controllerKeyOf } from "../../kube/rules/snapshot/controllers.ts";
+import { hasReason, isLackOfResources, type Rejection } from "../../policies/framework/decision.ts";
+import { separatingKeys } from "../../policies/framework/separation.ts";
+import type { PlacedPod, PlacementCluster } from "../cluster.ts";
+import { isDaemonPod } from "../nodes.ts";
 
 /** For each workload that a rule keeps apart, the other workloads that close nodes to it. The list is empty if only its own pods do. */
 export type RivalWorkloads = ReadonlyMap<string, readonly string[]>;

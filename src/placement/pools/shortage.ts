@@ -2,13 +2,13 @@
  * Turns an order in which pods stay Pending into a placement that a simulation can repeat. A run cannot be given an order,
  * so the pods that came earlier start on the nodes that they found.
  */
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { topControllers } from "../../kube/rules/snapshot/workloads.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { NamedLoss } from "../../outages/survivals.js";
-import { podKey } from "../cluster.js";
-import type { PodLayout } from "../sampling/placer.js";
-import type { BeforeAndAfter } from "./hard-cases.js";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { topControllers } from "../../kube/rules/snapshot/workloads.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { NamedLoss } from "../../outages/survivals.ts";
+import { podKey } from "../cluster.ts";
+import type { PodLayout } from "../sampling/placer.ts";
+import type { BeforeAndAfter } from "./hard-cases.ts";
 
 export interface PinnedShortage {
   readonly layout: PodLayout;

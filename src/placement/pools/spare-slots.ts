@@ -8,15 +8,15 @@
  */
 
 import { deviation, greatest, least, mean, range } from "d3-array";
-import { present } from "../../base/assert.js";
-import { sumOf } from "../../base/units/lists.js";
-import { type RandomStream, RandomStreams, shuffled } from "../../engine/random.js";
-import { controllerKeyOf } from "../../kube/rules/snapshot/controllers.js";
-import { afterLoss } from "../after-loss.js";
-import type { PlacedPod, PlacementCluster } from "../cluster.js";
-import { slotsOn } from "../counting.js";
-import { differInSize, randomOrder, type Sorting } from "../orders.js";
-import { pendingPods, schedulePending } from "../schedule.js";
+import { present } from "../../base/assert.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import { type RandomStream, RandomStreams, shuffled } from "../../engine/random.ts";
+import { controllerKeyOf } from "../../kube/rules/snapshot/controllers.ts";
+import { afterLoss } from "../after-loss.ts";
+import type { PlacedPod, PlacementCluster } from "../cluster.ts";
+import { slotsOn } from "../counting.ts";
+import { differInSize, randomOrder, type Sorting } from "../orders.ts";
+import { pendingPods, schedulePending } from "../schedule.ts";
 import {
   addCopy,
   byCpu,
@@ -26,9 +26,9 @@ import {
   type LossShortfall,
   nodesFor,
   replacedOn,
-} from "./hard-cases.js";
-import type { PendingPod } from "./pending-pods.js";
-import { workloadKeyOf } from "./rivals.js";
+} from "./hard-cases.ts";
+import type { PendingPod } from "./pending-pods.ts";
+import { workloadKeyOf } from "./rivals.ts";
 
 /** The orders for each case. They get fewer above a budget of orders times pods. */
 const [ORDERS_MIN, ORDERS_MAX, ORDERED_PODS_MAX] = [4, 16, 8_000];

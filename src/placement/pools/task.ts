@@ -1,6 +1,6 @@
 /** The job that runs one group of the steps of a check of node counts, in any thread. */
-import type { Counts } from "./counts.js";
-import { type CheckStep, type FitResult, PlanCluster, type PlanClusterData } from "./plan-cluster.js";
+import type { Counts } from "./counts.ts";
+import { type CheckStep, type FitResult, PlanCluster, type PlanClusterData } from "./plan-cluster.ts";
 
 export interface CheckJob extends Pick<CheckStep, "group"> {
   readonly counts: Counts;

@@ -1,8 +1,8 @@
 /** Carries the limits on attached volumes over to planned nodes, whose names no CSINode of a snapshot has. */
-import { newMetadata } from "../../kube/api/metadata.js";
-import type { Node } from "../../kube/api/nodes.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { CSINode } from "../../kube/api/storage.js";
+import { newMetadata } from "../../kube/api/metadata.ts";
+import type { Node } from "../../kube/api/nodes.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { CSINode } from "../../kube/api/storage.ts";
 
 /** Returns the nodes, and a CSINode for each. One of `objects` with the same name takes its place later. */
 export function withVolumeLimits(

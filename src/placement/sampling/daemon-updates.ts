@@ -8,15 +8,15 @@
  */
 
 import { max } from "d3-array";
-import { shuffled } from "../../engine/random.js";
-import type { Pod } from "../../kube/api/pods.js";
-import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { displace, type LostAndDrained, podsToPlace } from "../after-loss.js";
-import { Displacement } from "../displacement.js";
-import { isDaemonPod } from "../nodes.js";
-import { pendingPods, schedulePending } from "../schedule.js";
-import type { Rehearsal } from "./rehearsal.js";
+import { shuffled } from "../../engine/random.ts";
+import type { Pod } from "../../kube/api/pods.ts";
+import { controllerOf } from "../../kube/rules/snapshot/controllers.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { displace, type LostAndDrained, podsToPlace } from "../after-loss.ts";
+import { Displacement } from "../displacement.ts";
+import { isDaemonPod } from "../nodes.ts";
+import { pendingPods, schedulePending } from "../schedule.ts";
+import type { Rehearsal } from "./rehearsal.ts";
 
 export interface PreemptedDaemons {
   readonly workload: string;

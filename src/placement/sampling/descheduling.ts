@@ -1,11 +1,11 @@
 /** Lets the scenario's descheduler correct a placement, as it would in the time between two events. */
 
-import type { BoundPod, ClusterView } from "../../cluster/isolation/rules/descheduler/cluster-view.js";
-import { deschedule } from "../../cluster/isolation/rules/descheduler/deschedule.js";
-import { controllerKeyOf, controllerOf } from "../../kube/rules/snapshot/controllers.js";
-import { Budgets } from "../budgets.js";
-import type { PlacedPod } from "../cluster.js";
-import type { Rehearsal } from "./rehearsal.js";
+import type { BoundPod, ClusterView } from "../../cluster/isolation/rules/descheduler/cluster-view.ts";
+import { deschedule } from "../../cluster/isolation/rules/descheduler/deschedule.ts";
+import { controllerKeyOf, controllerOf } from "../../kube/rules/snapshot/controllers.ts";
+import { Budgets } from "../budgets.ts";
+import type { PlacedPod } from "../cluster.ts";
+import type { Rehearsal } from "./rehearsal.ts";
 
 /** A descheduler that disagrees with the scheduler never comes to rest. */
 const ROUNDS_MAX = 10;

@@ -3,21 +3,21 @@
  * constraints only when it schedules a pod, and never moves one back.
  */
 
-import { present } from "../../base/assert.js";
-import { keepsQuorumWithout } from "../../cluster/network/rules/locations.js";
-import { shuffled } from "../../engine/random.js";
-import type { Pod } from "../../kube/api/pods.js";
-import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
-import type { PlacementHistory } from "../../outages/placement-kinds.js";
-import { podKey } from "../cluster.js";
-import { Displacement, fateOnFailedNode } from "../displacement.js";
-import { isDaemonPod } from "../nodes.js";
-import type { Sorting } from "../orders.js";
-import { preemptibleDaemonSets, updateDaemonSets } from "./daemon-updates.js";
-import type { Rehearsal } from "./rehearsal.js";
-import { rollOut } from "./rollouts.js";
-import { scaleDown } from "./scale-downs.js";
-import { loseAndRepairSite } from "./site-loss.js";
+import { present } from "../../base/assert.ts";
+import { keepsQuorumWithout } from "../../cluster/network/rules/locations.ts";
+import { shuffled } from "../../engine/random.ts";
+import type { Pod } from "../../kube/api/pods.ts";
+import { controllerOf } from "../../kube/rules/snapshot/controllers.ts";
+import type { PlacementHistory } from "../../outages/placement-kinds.ts";
+import { podKey } from "../cluster.ts";
+import { Displacement, fateOnFailedNode } from "../displacement.ts";
+import { isDaemonPod } from "../nodes.ts";
+import type { Sorting } from "../orders.ts";
+import { preemptibleDaemonSets, updateDaemonSets } from "./daemon-updates.ts";
+import type { Rehearsal } from "./rehearsal.ts";
+import { rollOut } from "./rollouts.ts";
+import { scaleDown } from "./scale-downs.ts";
+import { loseAndRepairSite } from "./site-loss.ts";
 
 /** Each entry changes the rehearsal. Only `new` starts from a cluster without replicas. `index` numbers the history's samples. */
 export const HISTORIES: Readonly<Record<PlacementHistory, (rehearsal: Rehearsal, index: number) => void>> = {

@@ -5,26 +5,26 @@
  */
 
 import { range } from "d3-array";
-import { present } from "../../base/assert.js";
-import type { Operation } from "../../base/operations.js";
-import { sortTexts } from "../../base/units/lists.js";
-import { rollingLimits } from "../../cluster/controllers/deployment-sizes.js";
-import { RandomStreams } from "../../engine/random.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { Pod } from "../../kube/api/pods.js";
-import { Quotas } from "../../kube/rules/quotas.js";
-import { controllerKeyOf, keyOf } from "../../kube/rules/snapshot/controllers.js";
-import { isScalable, scaleTargetOf, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { LABEL_POOL, LABEL_ZONE } from "../../topology/topology.js";
-import type { Budgets } from "../budgets.js";
-import { type ClusterOptions, type PlacementCluster, podKey } from "../cluster.js";
-import { budgetsWhileRunning, drainOf } from "../pools/drains.js";
-import { schedulePending } from "../schedule.js";
-import { Rehearsal } from "./rehearsal.js";
-import { deletionOrder } from "./rollouts.js";
-import { asSimulated } from "./samples.js";
-import { renamed } from "./scale-downs.js";
-import type { MovableWorkload, StartedCluster } from "./started-cluster.js";
+import { present } from "../../base/assert.ts";
+import type { Operation } from "../../base/operations.ts";
+import { sortTexts } from "../../base/units/lists.ts";
+import { rollingLimits } from "../../cluster/controllers/deployment-sizes.ts";
+import { RandomStreams } from "../../engine/random.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { Pod } from "../../kube/api/pods.ts";
+import { Quotas } from "../../kube/rules/quotas.ts";
+import { controllerKeyOf, keyOf } from "../../kube/rules/snapshot/controllers.ts";
+import { isScalable, scaleTargetOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { LABEL_POOL, LABEL_ZONE } from "../../topology/topology.ts";
+import type { Budgets } from "../budgets.ts";
+import { type ClusterOptions, type PlacementCluster, podKey } from "../cluster.ts";
+import { budgetsWhileRunning, drainOf } from "../pools/drains.ts";
+import { schedulePending } from "../schedule.ts";
+import { Rehearsal } from "./rehearsal.ts";
+import { deletionOrder } from "./rollouts.ts";
+import { asSimulated } from "./samples.ts";
+import { renamed } from "./scale-downs.ts";
+import type { MovableWorkload, StartedCluster } from "./started-cluster.ts";
 
 /** It does not depend on the scenario, so that the scenario's seed decides only where the pods start. */
 const SEED = "operations";

@@ -3,9 +3,9 @@
  * cluster, and take every sample of a placement on a fork of it.
  */
 
-import type { ClusterOptions, PlacedPod, PlacementCluster } from "../cluster.js";
-import type { Sorting } from "../orders.js";
-import { schedulePending } from "../schedule.js";
+import type { ClusterOptions, PlacedPod, PlacementCluster } from "../cluster.ts";
+import type { Sorting } from "../orders.ts";
+import { schedulePending } from "../schedule.ts";
 
 /** The pods that have a node. `pod` is the name without the namespace. */
 export type PodLayout = readonly { readonly pod: string; readonly workload: string; readonly node: string }[];

@@ -10,11 +10,11 @@
  */
 
 import { extent, rollup, sum } from "d3-array";
-import { present } from "../../base/assert.js";
-import { sumOf } from "../../base/units/lists.js";
-import type { PodOrder } from "../after-loss.js";
-import type { PlacedPod } from "../cluster.js";
-import { pendingPods } from "../schedule.js";
+import { present } from "../../base/assert.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import type { PodOrder } from "../after-loss.ts";
+import type { PlacedPod } from "../cluster.ts";
+import { pendingPods } from "../schedule.ts";
 
 /** The pods of one cluster whose number can decide an objective, even if their workloads keep other pods. */
 export interface CountedPods {

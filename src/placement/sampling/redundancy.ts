@@ -6,9 +6,9 @@
  * `addMember` the next loss of that member's centre costs the quorum.
  */
 
-import { present } from "../../base/assert.js";
-import { clustersIn, type Simulated } from "../../cluster/simulate.js";
-import type { LostRedundancy } from "../../outages/placement-kinds.js";
+import { present } from "../../base/assert.ts";
+import { clustersIn, type Simulated } from "../../cluster/simulate.ts";
+import type { LostRedundancy } from "../../outages/placement-kinds.ts";
 
 export interface Redundancy {
   readonly of: string;

@@ -1,22 +1,22 @@
 /** A cluster whose replicas and roles are moved by events, while no time passes. */
 
-import { present } from "../../base/assert.js";
-import { type RandomStream, RandomStreams } from "../../engine/random.js";
-import { mean } from "../../engine/variates.js";
-import type { Pod } from "../../kube/api/pods.js";
-import type { RepairedSite } from "../../outages/placement-kinds.js";
-import { linkBetween } from "../../topology/topology.js";
-import { type ClusterOptions, PlacementCluster, podKey } from "../cluster.js";
-import { slotsOn } from "../counting.js";
-import { Placer } from "./placer.js";
+import { present } from "../../base/assert.ts";
+import { type RandomStream, RandomStreams } from "../../engine/random.ts";
+import { mean } from "../../engine/variates.ts";
+import type { Pod } from "../../kube/api/pods.ts";
+import type { RepairedSite } from "../../outages/placement-kinds.ts";
+import { linkBetween } from "../../topology/topology.ts";
+import { type ClusterOptions, PlacementCluster, podKey } from "../cluster.ts";
+import { slotsOn } from "../counting.ts";
+import { Placer } from "./placer.ts";
 import {
   type AssignedRoles,
   firstRoles,
   type RoleContext,
   rolesAfterAbsence,
   rolesWithPrimaryIn,
-} from "./roles.js";
-import type { ReplacedPod, StartedCluster } from "./started-cluster.js";
+} from "./roles.ts";
+import type { ReplacedPod, StartedCluster } from "./started-cluster.ts";
 
 export class Rehearsal extends Placer {
   readonly started: StartedCluster;

@@ -3,15 +3,15 @@
  * If every pod is scheduled at its first attempt and runs wherever it lands, the rest of the cluster only supplies the
  * pods and their order.
  */
-import type { PodRow } from "../../base/metrics/replication.js";
-import type { Cluster } from "../../cluster/cluster.js";
-import type { ClusterCore } from "../../cluster/core.js";
-import { objectsOf } from "../../cluster/store/objects-at.js";
-import type { PodRecord } from "../../cluster/store/records.js";
-import { type ClusterOptions, PlacementCluster } from "../cluster.js";
-import { asCreated } from "../displacement.js";
-import { Placer, type PodLayout } from "./placer.js";
-import { keyOfRecord, objectsBeforeStart } from "./started-cluster.js";
+import type { PodRow } from "../../base/metrics/replication.ts";
+import type { Cluster } from "../../cluster/cluster.ts";
+import type { ClusterCore } from "../../cluster/core.ts";
+import { objectsOf } from "../../cluster/store/objects-at.ts";
+import type { PodRecord } from "../../cluster/store/records.ts";
+import { type ClusterOptions, PlacementCluster } from "../cluster.ts";
+import { asCreated } from "../displacement.ts";
+import { Placer, type PodLayout } from "./placer.ts";
+import { keyOfRecord, objectsBeforeStart } from "./started-cluster.ts";
 
 /** Returns undefined if a pod finds no node. The scheduler must not decide by time or by random numbers. */
 export type RepeatedStart = (scheduler: ClusterOptions) => PodLayout | undefined;

@@ -2,9 +2,9 @@
  * Follows the primary and the synchronous standbys of a store while its members move. The rules restate those of
  * `cluster/applications` without time. A sample that they give is simulated before it is reported.
  */
-import type { ApplicationModel, ROLES } from "../../cluster/applications/rules/model.js";
-import { majorityOf } from "../../cluster/applications/rules/quorum.js";
-import { type RandomStream, shuffled } from "../../engine/random.js";
+import type { ApplicationModel, ROLES } from "../../cluster/applications/rules/model.ts";
+import { majorityOf } from "../../cluster/applications/rules/quorum.ts";
+import { type RandomStream, shuffled } from "../../engine/random.ts";
 
 export interface RoleMember {
   /** `namespace/name` */

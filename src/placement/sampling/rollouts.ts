@@ -1,10 +1,10 @@
 /** Replaces the pods of a workload in the order of its update strategy, while no time passes. */
 
-import { shuffled } from "../../engine/random.js";
-import type { Pod } from "../../kube/api/pods.js";
-import { podKey } from "../cluster.js";
-import type { Rehearsal } from "./rehearsal.js";
-import type { MovableWorkload } from "./started-cluster.js";
+import { shuffled } from "../../engine/random.ts";
+import type { Pod } from "../../kube/api/pods.ts";
+import { podKey } from "../cluster.ts";
+import type { Rehearsal } from "./rehearsal.ts";
+import type { MovableWorkload } from "./started-cluster.ts";
 
 export function rollOut(rehearsal: Rehearsal, { replicas, rollout }: MovableWorkload): void {
   if (rollout === undefined) {

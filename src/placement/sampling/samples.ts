@@ -1,26 +1,26 @@
 /** Samples the placements that a scenario's clusters can have when a failure begins. */
 
 import { range } from "d3-array";
-import type { Micros } from "../../base/units/time.js";
-import type { Model, PolicyModel } from "../../cluster/model/model.js";
-import { simulatedUntil } from "../../cluster/simulate.js";
-import type { PlacementHistory, RepairedSite } from "../../outages/placement-kinds.js";
-import type { PluginFactory } from "../../policies/framework/plugin.js";
-import { HARD_ORDERS } from "../orders.js";
-import { settleDescheduler } from "./descheduling.js";
-import { buildInOrder, canHave, HISTORIES } from "./histories.js";
-import type { PodLayout } from "./placer.js";
-import { type CountedPods, RACE_WINS } from "./races.js";
-import { Rehearsal } from "./rehearsal.js";
-import type { AssignedRoles } from "./roles.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { Model, PolicyModel } from "../../cluster/model/model.ts";
+import { simulatedUntil } from "../../cluster/simulate.ts";
+import type { PlacementHistory, RepairedSite } from "../../outages/placement-kinds.ts";
+import type { PluginFactory } from "../../policies/framework/plugin.ts";
+import { HARD_ORDERS } from "../orders.ts";
+import { settleDescheduler } from "./descheduling.ts";
+import { buildInOrder, canHave, HISTORIES } from "./histories.ts";
+import type { PodLayout } from "./placer.ts";
+import { type CountedPods, RACE_WINS } from "./races.ts";
+import { Rehearsal } from "./rehearsal.ts";
+import type { AssignedRoles } from "./roles.ts";
 import {
   type DomainLoss,
   drainsWithLosses,
   LossProofs,
   type LossShortage,
   shortagesOf,
-} from "./shortages.js";
-import { type ReplacedPod, type StartedCluster, startedClusters } from "./started-cluster.js";
+} from "./shortages.ts";
+import { type ReplacedPod, type StartedCluster, startedClusters } from "./started-cluster.ts";
 
 export interface ClusterPlacement {
   readonly layout: PodLayout;

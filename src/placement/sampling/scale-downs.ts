@@ -7,12 +7,12 @@
  */
 
 import { range } from "d3-array";
-import { present } from "../../base/assert.js";
-import { shuffled } from "../../engine/random.js";
-import type { Pod } from "../../kube/api/pods.js";
-import { podKey } from "../cluster.js";
-import type { Rehearsal } from "./rehearsal.js";
-import type { MovableWorkload } from "./started-cluster.js";
+import { present } from "../../base/assert.ts";
+import { shuffled } from "../../engine/random.ts";
+import type { Pod } from "../../kube/api/pods.ts";
+import { podKey } from "../cluster.ts";
+import type { Rehearsal } from "./rehearsal.ts";
+import type { MovableWorkload } from "./started-cluster.ts";
 
 export function scaleDown(rehearsal: Rehearsal, index: number): void {
   const { cluster, started } = rehearsal;

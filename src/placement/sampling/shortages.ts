@@ -1,19 +1,19 @@
 /** Finds the losses after which a placement has no node for some replacements, because its free capacity is fragmented. */
 import { max, sum } from "d3-array";
-import { present } from "../../base/assert.js";
-import { sortTexts } from "../../base/units/lists.js";
-import { nodeNamesOf } from "../../cluster/failures/failure-targets.js";
-import type { Model } from "../../cluster/model/model.js";
-import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../kube/api/well-known.js";
-import { LABEL_POOL, LABEL_RACK } from "../../topology/topology.js";
-import { afterLoss, type PodOrder } from "../after-loss.js";
-import { type PlacedPod, type PlacementCluster, podKey } from "../cluster.js";
-import { Counting, slotsOn } from "../counting.js";
-import { fateOnFailedNode } from "../displacement.js";
-import { isDaemonPod } from "../nodes.js";
-import { differInSize, HARD_ORDERS, largestFirst } from "../orders.js";
-import { pendingPods } from "../schedule.js";
-import { type PreemptedDaemons, preemptedDaemons } from "./daemon-updates.js";
+import { present } from "../../base/assert.ts";
+import { sortTexts } from "../../base/units/lists.ts";
+import { nodeNamesOf } from "../../cluster/failures/failure-targets.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../kube/api/well-known.ts";
+import { LABEL_POOL, LABEL_RACK } from "../../topology/topology.ts";
+import { afterLoss, type PodOrder } from "../after-loss.ts";
+import { type PlacedPod, type PlacementCluster, podKey } from "../cluster.ts";
+import { Counting, slotsOn } from "../counting.ts";
+import { fateOnFailedNode } from "../displacement.ts";
+import { isDaemonPod } from "../nodes.ts";
+import { differInSize, HARD_ORDERS, largestFirst } from "../orders.ts";
+import { pendingPods } from "../schedule.ts";
+import { type PreemptedDaemons, preemptedDaemons } from "./daemon-updates.ts";
 import {
   type CapacityRace,
   type CountedPods,
@@ -23,9 +23,9 @@ import {
   ordersAround,
   raceForLoad,
   raceIn,
-} from "./races.js";
-import type { Rehearsal } from "./rehearsal.js";
-import type { MovableWorkload } from "./started-cluster.js";
+} from "./races.ts";
+import type { Rehearsal } from "./rehearsal.ts";
+import type { MovableWorkload } from "./started-cluster.ts";
 
 /** The loss of the nodes that share a label with `node`. */
 export interface DomainLoss {

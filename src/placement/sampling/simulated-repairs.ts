@@ -7,20 +7,20 @@
  */
 
 import { range } from "d3-array";
-import { present } from "../../base/assert.js";
-import type { RunbookRun } from "../../base/metrics/runbooks.js";
-import { isStep } from "../../base/step-kinds.js";
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { ActorModel, ActorStep, SiteRepair } from "../../cluster/model/manual-actions.js";
-import type { Model } from "../../cluster/model/model.js";
-import { clustersIn, type Simulated, simulatedUntil } from "../../cluster/simulate.js";
-import { mean } from "../../engine/variates.js";
-import type { LostRedundancy } from "../../outages/placement-kinds.js";
-import { settlingUs } from "../../outages/settling.js";
-import { lostRedundancy, type Redundancy, redundancyOf } from "./redundancy.js";
-import type { SampleOptions } from "./samples.js";
-import type { StartedCluster } from "./started-cluster.js";
+import { present } from "../../base/assert.ts";
+import type { RunbookRun } from "../../base/metrics/runbooks.ts";
+import { isStep } from "../../base/step-kinds.ts";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { ActorModel, ActorStep, SiteRepair } from "../../cluster/model/manual-actions.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { clustersIn, type Simulated, simulatedUntil } from "../../cluster/simulate.ts";
+import { mean } from "../../engine/variates.ts";
+import type { LostRedundancy } from "../../outages/placement-kinds.ts";
+import { settlingUs } from "../../outages/settling.ts";
+import { lostRedundancy, type Redundancy, redundancyOf } from "./redundancy.ts";
+import type { SampleOptions } from "./samples.ts";
+import type { StartedCluster } from "./started-cluster.ts";
 
 export interface SimulatedRepair extends Omit<SiteRepair, "failure" | "assumesRedundancy"> {
   /** How long nodes of the site were NotReady, which decides whose tolerations ran out. */

@@ -6,20 +6,20 @@
  * the new pods are in far too. simulated-repairs.ts finds out which steps run, and which nodes are back by then.
  */
 
-import { placeText, termFor } from "../../base/topology-terms.js";
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import { nodeNamesOf } from "../../cluster/failures/failure-targets.js";
-import type { ActorStep } from "../../cluster/model/manual-actions.js";
-import { shuffled } from "../../engine/random.js";
-import type { Node } from "../../kube/api/nodes.js";
-import { unreachableToleratedUs } from "../../kube/rules/taint-eviction.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { ReopeningStep, RepairedSite } from "../../outages/placement-kinds.js";
-import { Displacement, fateOnFailedNode } from "../displacement.js";
-import type { Rehearsal } from "./rehearsal.js";
-import { rollOut } from "./rollouts.js";
-import type { SimulatedRepair } from "./simulated-repairs.js";
-import type { ReplacedPod } from "./started-cluster.js";
+import { placeText, termFor } from "../../base/topology-terms.ts";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import { nodeNamesOf } from "../../cluster/failures/failure-targets.ts";
+import type { ActorStep } from "../../cluster/model/manual-actions.ts";
+import { shuffled } from "../../engine/random.ts";
+import type { Node } from "../../kube/api/nodes.ts";
+import { unreachableToleratedUs } from "../../kube/rules/taint-eviction.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { ReopeningStep, RepairedSite } from "../../outages/placement-kinds.ts";
+import { Displacement, fateOnFailedNode } from "../displacement.ts";
+import type { Rehearsal } from "./rehearsal.ts";
+import { rollOut } from "./rollouts.ts";
+import type { SimulatedRepair } from "./simulated-repairs.ts";
+import type { ReplacedPod } from "./started-cluster.ts";
 
 export function loseAndRepairSite(rehearsal: Rehearsal, repair: SimulatedRepair): void {
   const { centres, notReadyForUs } = repair;

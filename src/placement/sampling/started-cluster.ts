@@ -1,27 +1,27 @@
 /** Reads from a simulated cluster what is needed to place its pods again without time. */
 
-import { assert, present } from "../../base/assert.js";
-import type { ScaleDown } from "../../base/metrics/cluster-state.js";
-import { sortTexts } from "../../base/units/lists.js";
-import type { Application } from "../../cluster/applications/application.js";
-import { ROLES } from "../../cluster/applications/rules/model.js";
-import { majorityOf } from "../../cluster/applications/rules/quorum.js";
-import type { Cluster } from "../../cluster/cluster.js";
-import { rollingLimits } from "../../cluster/controllers/deployment-sizes.js";
-import { isActive } from "../../cluster/controllers/pods.js";
-import type { Model } from "../../cluster/model/model.js";
-import { clustersIn, type Simulated } from "../../cluster/simulate.js";
-import { objectsOf } from "../../cluster/store/objects-at.js";
-import type { PodRecord } from "../../cluster/store/records.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { beforeKubeletAdmission, type Pod } from "../../kube/api/pods.js";
-import { LABEL_POD_TEMPLATE_HASH } from "../../kube/api/well-known.js";
-import type { ReplicaSet } from "../../kube/api/workloads.js";
-import { Budgets } from "../budgets.js";
-import { podKey } from "../cluster.js";
-import { asCreated } from "../displacement.js";
-import type { AssignedRoles } from "./roles.js";
-import type { SimulatedRepair } from "./simulated-repairs.js";
+import { assert, present } from "../../base/assert.ts";
+import type { ScaleDown } from "../../base/metrics/cluster-state.ts";
+import { sortTexts } from "../../base/units/lists.ts";
+import type { Application } from "../../cluster/applications/application.ts";
+import { ROLES } from "../../cluster/applications/rules/model.ts";
+import { majorityOf } from "../../cluster/applications/rules/quorum.ts";
+import type { Cluster } from "../../cluster/cluster.ts";
+import { rollingLimits } from "../../cluster/controllers/deployment-sizes.ts";
+import { isActive } from "../../cluster/controllers/pods.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { clustersIn, type Simulated } from "../../cluster/simulate.ts";
+import { objectsOf } from "../../cluster/store/objects-at.ts";
+import type { PodRecord } from "../../cluster/store/records.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { beforeKubeletAdmission, type Pod } from "../../kube/api/pods.ts";
+import { LABEL_POD_TEMPLATE_HASH } from "../../kube/api/well-known.ts";
+import type { ReplicaSet } from "../../kube/api/workloads.ts";
+import { Budgets } from "../budgets.ts";
+import { podKey } from "../cluster.ts";
+import { asCreated } from "../displacement.ts";
+import type { AssignedRoles } from "./roles.ts";
+import type { SimulatedRepair } from "./simulated-repairs.ts";
 
 /** A pod that its controller replaces. The replacement keeps its key. */
 export interface ReplacedPod {

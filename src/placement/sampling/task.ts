@@ -1,12 +1,12 @@
 /** The jobs that start a cluster and sample its placements, in any thread. */
 
-import { PolicyRunError } from "../../base/policy-run-error.js";
-import { registryFor } from "../../experiments/runner/simulate-cluster.js";
-import { type JobContext, PLAIN_CONTEXT } from "../../experiments/runner/worker-messages.js";
-import { type RehearsedOperation, rehearsedOperations } from "./operations.js";
-import { type SampledPlacement, type SampleOptions, samplingSteps, startedIn } from "./samples.js";
-import { withSimulatedRepairs } from "./simulated-repairs.js";
-import type { StartedCluster } from "./started-cluster.js";
+import { PolicyRunError } from "../../base/policy-run-error.ts";
+import { registryFor } from "../../experiments/runner/simulate-cluster.ts";
+import { type JobContext, PLAIN_CONTEXT } from "../../experiments/runner/worker-messages.ts";
+import { type RehearsedOperation, rehearsedOperations } from "./operations.ts";
+import { type SampledPlacement, type SampleOptions, samplingSteps, startedIn } from "./samples.ts";
+import { withSimulatedRepairs } from "./simulated-repairs.ts";
+import type { StartedCluster } from "./started-cluster.ts";
 
 /** The nodes whose loss needs a shortage, by the label that they share with the other lost nodes. */
 export type LostNodes = ReadonlyMap<string, ReadonlySet<string>>;

@@ -13,15 +13,15 @@ import {
   type DeviceClaimSpec,
   type DeviceConstraint,
   type NodeSelection,
-} from "../../kube/api/devices.js";
+} from "../../kube/api/devices.ts";
 import {
   type Candidates,
   candidatesFor,
   type DeviceCandidate,
   defectOf,
   type Inventory,
-} from "./candidates.js";
-import { addCharges, type Charge, canCharge } from "./charges.js";
+} from "./candidates.ts";
+import { addCharges, type Charge, canCharge } from "./charges.ts";
 
 export interface Allocation extends NodeSelection {
   readonly devices: readonly (AllocatedDevice & { readonly charges: readonly Charge[] })[];

@@ -1,9 +1,9 @@
 /** Finds the devices of a node that suit one request. */
-import type { DeviceAlternative, DeviceClass } from "../../kube/api/devices.js";
-import { isTolerated } from "../../kube/api/tolerations.js";
-import type { DeviceSelectors } from "../../kube/devices/selectors.js";
-import { type Charge, canCharge, chargesOf, consumedBy, type UsedAmounts } from "./charges.js";
-import type { Pool, PoolDevice } from "./pools.js";
+import type { DeviceAlternative, DeviceClass } from "../../kube/api/devices.ts";
+import { isTolerated } from "../../kube/api/tolerations.ts";
+import type { DeviceSelectors } from "../../kube/devices/selectors.ts";
+import { type Charge, canCharge, chargesOf, consumedBy, type UsedAmounts } from "./charges.ts";
+import type { Pool, PoolDevice } from "./pools.ts";
 
 /** The devices that one node can use, and what is needed to select among them. */
 export interface Inventory {

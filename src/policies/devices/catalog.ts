@@ -6,11 +6,11 @@ import {
   extendedResourcesOf,
   type ResourceClaim,
   type ResourceClaimTemplate,
-} from "../../kube/api/devices.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { DeviceSelectors } from "../../kube/devices/selectors.js";
-import type { PodInfo } from "../framework/pod-info.js";
-import { DevicePools } from "./pools.js";
+} from "../../kube/api/devices.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { DeviceSelectors } from "../../kube/devices/selectors.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
+import { DevicePools } from "./pools.ts";
 
 /** One claim of a pod. */
 export interface PodClaim {

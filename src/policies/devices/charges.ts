@@ -2,10 +2,10 @@
  * What an allocated device uses up. A whole device, a counter that partitions share, and the capacity of a device
  * that allows multiple allocations are all an amount with a limit, so one table of used amounts covers them.
  */
-import type { Quantity } from "../../base/units/quantity.js";
-import { type DeviceAlternative, type DeviceCapacity, qualifiedName } from "../../kube/api/devices.js";
-import type { ResourceList } from "../../kube/api/metadata.js";
-import type { PoolDevice } from "./pools.js";
+import type { Quantity } from "../../base/units/quantity.ts";
+import { type DeviceAlternative, type DeviceCapacity, qualifiedName } from "../../kube/api/devices.ts";
+import type { ResourceList } from "../../kube/api/metadata.ts";
+import type { PoolDevice } from "./pools.ts";
 
 export interface Charge {
   readonly key: string;

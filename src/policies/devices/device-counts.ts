@@ -1,5 +1,5 @@
-import type { AllocatedDevice } from "../../kube/api/devices.js";
-import type { Pool } from "./pools.js";
+import type { AllocatedDevice } from "../../kube/api/devices.ts";
+import type { Pool } from "./pools.ts";
 
 interface PoolCount {
   readonly driver: string;

@@ -3,17 +3,17 @@
  * allocated there, and a claim is released when its last pod leaves. Every user of a cache therefore sees the right
  * devices, whether it simulates a cluster, tries out changes to a snapshot or plans nodes for an autoscaler.
  */
-import type { DeviceClaimSpec, ResourceClaim } from "../../kube/api/devices.js";
-import { isAtLeast, type KubernetesVersion } from "../../kube/api/version.js";
-import { ShapeMap } from "../fast/shape-map.js";
-import type { PodInfo, PodShape } from "../framework/pod-info.js";
-import type { NodeInfo, SchedulerView } from "../framework/view.js";
-import { type Allocation, type AllocationOutcome, type AllocatorOptions, allocate } from "./allocator.js";
-import type { Inventory } from "./candidates.js";
-import type { DeviceCatalog, PodClaim } from "./catalog.js";
-import { addCharges, canCharge, chargesOf, wholeDevice } from "./charges.js";
-import { DeviceCounts } from "./device-counts.js";
-import { reaches } from "./pools.js";
+import type { DeviceClaimSpec, ResourceClaim } from "../../kube/api/devices.ts";
+import { isAtLeast, type KubernetesVersion } from "../../kube/api/version.ts";
+import { ShapeMap } from "../fast/shape-map.ts";
+import type { PodInfo, PodShape } from "../framework/pod-info.ts";
+import type { NodeInfo, SchedulerView } from "../framework/view.ts";
+import { type Allocation, type AllocationOutcome, type AllocatorOptions, allocate } from "./allocator.ts";
+import type { Inventory } from "./candidates.ts";
+import type { DeviceCatalog, PodClaim } from "./catalog.ts";
+import { addCharges, canCharge, chargesOf, wholeDevice } from "./charges.ts";
+import { DeviceCounts } from "./device-counts.ts";
+import { reaches } from "./pools.ts";
 
 export interface DeviceStateOptions {
   readonly kubernetesVersion: KubernetesVersion | undefined;

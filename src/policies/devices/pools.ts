@@ -1,8 +1,8 @@
 /** Groups ResourceSlices into the pools of devices that a node can use (GatherPools in the structured allocator). */
-import { type Device, isPerNode, type NodeSelection, type ResourceSlice } from "../../kube/api/devices.js";
-import type { ResourceList } from "../../kube/api/metadata.js";
-import { compileNodeSelectorTerms, type NodePredicate } from "../framework/node-selector.js";
-import type { NodeInfo } from "../framework/view.js";
+import { type Device, isPerNode, type NodeSelection, type ResourceSlice } from "../../kube/api/devices.ts";
+import type { ResourceList } from "../../kube/api/metadata.ts";
+import { compileNodeSelectorTerms, type NodePredicate } from "../framework/node-selector.ts";
+import type { NodeInfo } from "../framework/view.ts";
 
 export interface PoolDevice {
   /** `driver/pool/device` */

@@ -2,8 +2,8 @@
  * Batch versions of the functions in view-helpers.ts, which process one resource at a time for many nodes.
  * Each node's sum is built in the same order, so the results are identical to the last bit.
  */
-import type { SchedulerCache } from "../framework/cache.js";
-import type { PodInfo } from "../framework/pod-info.js";
+import type { SchedulerCache } from "../framework/cache.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
 
 /**
  * Computes `freeFractionAfter` (view-helpers.ts) for each of `nodes` and writes the results to `fractions`.

@@ -4,12 +4,12 @@
  * pod-class.ts), both per node and per group of equivalent nodes (see node-groups.ts). The counts are updated
  * as pods and nodes come and go.
  */
-import type { CacheObserver, SchedulerCache } from "../framework/cache.js";
-import type { PodInfo } from "../framework/pod-info.js";
-import type { NodeInfo } from "../framework/view.js";
-import { NodeGroups } from "./node-groups.js";
-import { NodeResults } from "./node-results.js";
-import { PodClasses } from "./pod-classes.js";
+import type { CacheObserver, SchedulerCache } from "../framework/cache.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
+import type { NodeInfo } from "../framework/view.ts";
+import { NodeGroups } from "./node-groups.ts";
+import { NodeResults } from "./node-results.ts";
+import { PodClasses } from "./pod-classes.ts";
 
 export class ClusterGroups implements CacheObserver {
   readonly cache: SchedulerCache;

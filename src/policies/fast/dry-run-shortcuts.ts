@@ -8,13 +8,13 @@
  * Second, if preemption found no candidate node, that result is reused for all pods with the same
  * scheduling-relevant spec (`PodShape`) until the scheduler cache or a nomination changes.
  */
-import type { SchedulerCache } from "../framework/cache.js";
-import type { Rejection } from "../framework/decision.js";
-import type { Nominator } from "../framework/nominator.js";
-import type { Plugin } from "../framework/plugin.js";
-import type { PodInfo } from "../framework/pod-info.js";
-import { ClusterGroups } from "./cluster-groups.js";
-import { ShapeMap } from "./shape-map.js";
+import type { SchedulerCache } from "../framework/cache.ts";
+import type { Rejection } from "../framework/decision.ts";
+import type { Nominator } from "../framework/nominator.ts";
+import type { Plugin } from "../framework/plugin.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
+import { ClusterGroups } from "./cluster-groups.ts";
+import { ShapeMap } from "./shape-map.ts";
 
 /** The preemption shortcuts for one scheduling attempt. `PostFilterContext` documents the members. */
 export interface AttemptShortcuts {

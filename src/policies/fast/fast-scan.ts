@@ -16,22 +16,22 @@
  * - `rule`: a plugin's implementation for many nodes at once (`GroupedRule`).
  * - `total`: the weighted sum of a node's scores.
  */
-import { dropFirst } from "../../base/units/lists.js";
-import type { SchedulerCache } from "../framework/cache.js";
-import type { Rejection } from "../framework/decision.js";
-import type { FilterRunner } from "../framework/filter-runner.js";
-import type { Nominator } from "../framework/nominator.js";
-import type { Plugin } from "../framework/plugin.js";
-import type { PodInfo } from "../framework/pod-info.js";
-import type { CycleState } from "../framework/post-filter.js";
-import type { ScanBuffers } from "../framework/scan-buffers.js";
-import type { ScorePlugin, ScoreRunner } from "../framework/score-runner.js";
-import { ClusterGroups } from "./cluster-groups.js";
-import { FeasibleSorter } from "./feasible-nodes.js";
-import { GroupScorer } from "./group-scorer.js";
-import type { GroupedRule } from "./grouped-rule.js";
-import { keepPassing } from "./keep-passing.js";
-import { StaticPluginCache } from "./static-plugin-cache.js";
+import { dropFirst } from "../../base/units/lists.ts";
+import type { SchedulerCache } from "../framework/cache.ts";
+import type { Rejection } from "../framework/decision.ts";
+import type { FilterRunner } from "../framework/filter-runner.ts";
+import type { Nominator } from "../framework/nominator.ts";
+import type { Plugin } from "../framework/plugin.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
+import type { CycleState } from "../framework/post-filter.ts";
+import type { ScanBuffers } from "../framework/scan-buffers.ts";
+import type { ScorePlugin, ScoreRunner } from "../framework/score-runner.ts";
+import { ClusterGroups } from "./cluster-groups.ts";
+import { FeasibleSorter } from "./feasible-nodes.ts";
+import { GroupScorer } from "./group-scorer.ts";
+import type { GroupedRule } from "./grouped-rule.ts";
+import { keepPassing } from "./keep-passing.ts";
+import { StaticPluginCache } from "./static-plugin-cache.ts";
 
 /**
  * The maximum number of nodes that are filtered in one batch. The plugins' results for a batch fit in the CPU

@@ -1,4 +1,4 @@
-import type { NodeGroups } from "./node-groups.js";
+import type { NodeGroups } from "./node-groups.ts";
 
 /** The nodes that a scheduling attempt scores, and the group of equivalent nodes that each belongs to. */
 export interface FeasibleNodes {

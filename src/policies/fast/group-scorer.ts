@@ -1,10 +1,10 @@
-import type { SchedulerCache } from "../framework/cache.js";
-import { normalize } from "../framework/normalize.js";
-import type { PodInfo } from "../framework/pod-info.js";
-import type { ScorePlugin, ScoreRunner } from "../framework/score-runner.js";
-import type { ClusterGroups } from "./cluster-groups.js";
-import type { FeasibleNodes } from "./feasible-nodes.js";
-import type { StaticPluginCache } from "./static-plugin-cache.js";
+import type { SchedulerCache } from "../framework/cache.ts";
+import { normalize } from "../framework/normalize.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
+import type { ScorePlugin, ScoreRunner } from "../framework/score-runner.ts";
+import type { ClusterGroups } from "./cluster-groups.ts";
+import type { FeasibleNodes } from "./feasible-nodes.ts";
+import type { StaticPluginCache } from "./static-plugin-cache.ts";
 
 /**
  * Runs score plugins in the cheapest way that each one allows. A plugin with a batch implementation

@@ -1,11 +1,11 @@
 /** The interface between the fast scan and the plugins that support it. */
 
-import type { Rejection } from "../framework/decision.js";
-import type { PreFilterResult } from "../framework/plugin.js";
-import type { PodInfo } from "../framework/pod-info.js";
-import type { ClusterGroups } from "./cluster-groups.js";
-import type { FeasibleNodes } from "./feasible-nodes.js";
-import type { PodClass } from "./pod-class.js";
+import type { Rejection } from "../framework/decision.ts";
+import type { PreFilterResult } from "../framework/plugin.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
+import type { ClusterGroups } from "./cluster-groups.ts";
+import type { FeasibleNodes } from "./feasible-nodes.ts";
+import type { PodClass } from "./pod-class.ts";
 
 /**
  * A plugin's implementation for many nodes at once, which the fast scan calls instead of the

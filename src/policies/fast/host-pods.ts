@@ -1,5 +1,5 @@
-import { NodeMarks } from "./node-marks.js";
-import type { PodClass } from "./pod-class.js";
+import { NodeMarks } from "./node-marks.ts";
+import type { PodClass } from "./pod-class.ts";
 
 /** The number of pods on each node that match a selector, which is the sum over the matching pod classes. */
 export class HostPods {

@@ -1,5 +1,5 @@
-import type { Rejection } from "../framework/decision.js";
-import type { GroupedRule } from "./grouped-rule.js";
+import type { Rejection } from "../framework/decision.ts";
+import type { GroupedRule } from "./grouped-rule.ts";
 
 /**
  * Compacts `nodes[from..end)` to the nodes that pass the plugin's batch `filter`, and returns the new end.

@@ -8,9 +8,9 @@
  * of a registered key is a union of groups. So most plugins can work on a few groups instead of on all nodes.
  * When a plugin registers a new label key, all nodes are regrouped and `generation` is incremented.
  */
-import { labelOf } from "../../kube/api/selectors.js";
-import { LABEL_HOSTNAME } from "../../topology/topology.js";
-import type { NodeInfo } from "../framework/view.js";
+import { labelOf } from "../../kube/api/selectors.ts";
+import { LABEL_HOSTNAME } from "../../topology/topology.ts";
+import type { NodeInfo } from "../framework/view.ts";
 
 /**
  * A label key is not used to divide the nodes into groups of equivalent nodes if that would give more than

@@ -3,9 +3,9 @@
  * the node's allocatable and requested amounts. Few nodes change between two pods with the same requests, so a
  * ring buffer records the changed nodes and only their results are computed again.
  */
-import type { CacheObserver, SchedulerCache } from "../framework/cache.js";
-import type { PodInfo } from "../framework/pod-info.js";
-import type { NodeInfo } from "../framework/view.js";
+import type { CacheObserver, SchedulerCache } from "../framework/cache.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
+import type { NodeInfo } from "../framework/view.ts";
 
 /** The length of the ring buffer of changes. It must be a power of two. */
 const CHANGES_KEPT = 2 ** 12;

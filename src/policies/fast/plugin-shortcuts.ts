@@ -4,7 +4,7 @@
  * that defines them. A modified copy such as `{ ...plugin, filter }` would inherit them, and its own `filter`
  * would never be called.
  */
-import type { Plugin, PluginFactory } from "../framework/plugin.js";
+import type { Plugin, PluginFactory } from "../framework/plugin.ts";
 
 const SHORTCUTS = ["grouped", "nodeLabelsAsked", "podFactsAsked"] as const;
 /**

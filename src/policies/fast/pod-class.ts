@@ -1,5 +1,5 @@
-import type { PodShape } from "../framework/pod-info.js";
-import type { NodeGroups } from "./node-groups.js";
+import type { PodShape } from "../framework/pod-info.ts";
+import type { NodeGroups } from "./node-groups.ts";
 
 /**
  * A set of pods that no selector can distinguish: they have the same namespace and labels, and either all or

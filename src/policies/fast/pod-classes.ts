@@ -1,10 +1,10 @@
-import { LabelIndex } from "../../kube/api/label-index.js";
-import type { Labels } from "../../kube/api/metadata.js";
-import { labelText } from "../../kube/api/selectors.js";
-import { hasAffinity } from "../framework/node-pods.js";
-import type { PodShape } from "../framework/pod-info.js";
-import { PodClass } from "./pod-class.js";
-import { ShapeMap } from "./shape-map.js";
+import { LabelIndex } from "../../kube/api/label-index.ts";
+import type { Labels } from "../../kube/api/metadata.ts";
+import { labelText } from "../../kube/api/selectors.ts";
+import { hasAffinity } from "../framework/node-pods.ts";
+import type { PodShape } from "../framework/pod-info.ts";
+import { PodClass } from "./pod-class.ts";
+import { ShapeMap } from "./shape-map.ts";
 
 const ANY = "";
 

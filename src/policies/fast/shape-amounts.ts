@@ -1,8 +1,8 @@
-import { withLength } from "../../base/units/columns.js";
-import { orEmpty } from "../../base/units/lists.js";
-import type { PodShape } from "../framework/pod-info.js";
-import { CPU, MEMORY } from "../framework/resource-ids.js";
-import { ShapeMap } from "./shape-map.js";
+import { withLength } from "../../base/units/columns.ts";
+import { orEmpty } from "../../base/units/lists.ts";
+import type { PodShape } from "../framework/pod-info.ts";
+import { CPU, MEMORY } from "../framework/resource-ids.ts";
+import { ShapeMap } from "./shape-map.ts";
 
 /**
  * The number of values per distinct pod spec: the CPU and memory requests, and the same two with defaults for

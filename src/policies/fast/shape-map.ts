@@ -1,4 +1,4 @@
-import type { PodShape } from "../framework/pod-info.js";
+import type { PodShape } from "../framework/pod-info.ts";
 
 /**
  * A map keyed by `PodShape`, the scheduling-relevant part of a pod's spec. Shape ids are small consecutive

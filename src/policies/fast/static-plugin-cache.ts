@@ -4,13 +4,13 @@
  * certain labels. It therefore gives one result for a whole group of equivalent nodes. Pods share the cached
  * results if they agree on everything that these plugins read from a pod (`podFactsAsked`).
  */
-import type { BaseView } from "../framework/cache.js";
-import type { Rejection } from "../framework/decision.js";
-import type { Plugin } from "../framework/plugin.js";
-import type { PodInfo, PodShape } from "../framework/pod-info.js";
-import type { ClusterGroups } from "./cluster-groups.js";
-import type { NodeGroups } from "./node-groups.js";
-import { ShapeMap } from "./shape-map.js";
+import type { BaseView } from "../framework/cache.ts";
+import type { Rejection } from "../framework/decision.ts";
+import type { Plugin } from "../framework/plugin.ts";
+import type { PodInfo, PodShape } from "../framework/pod-info.ts";
+import type { ClusterGroups } from "./cluster-groups.ts";
+import type { NodeGroups } from "./node-groups.ts";
+import { ShapeMap } from "./shape-map.ts";
 
 /**
  * The cached filter result for each group of equivalent nodes: a rejection, null if the group passes, or

@@ -3,8 +3,8 @@
  * without testing all of them. A volume's "pins" are node labels taken from its node affinity. A node can
  * access the volume only if it has at least one of them.
  */
-import type { NodeSelectorTerm } from "../../kube/api/affinity.js";
-import { LABEL_HOSTNAME } from "../../topology/topology.js";
+import type { NodeSelectorTerm } from "../../kube/api/affinity.ts";
+import { LABEL_HOSTNAME } from "../../topology/topology.ts";
 
 /** A node label. */
 export interface Pin {

@@ -3,24 +3,24 @@
  * arrays (columns) that are indexed by node id. A node is called live while its Node object is in the cache.
  */
 
-import { assert } from "../../base/assert.js";
-import { withLength } from "../../base/units/columns.js";
-import type { Labels } from "../../kube/api/metadata.js";
-import type { DeviceCatalog } from "../devices/catalog.js";
-import { DeviceState, type DeviceStateOptions } from "../devices/device-state.js";
-import { ShapeAmounts } from "../fast/shape-amounts.js";
-import { FilteredNodeList } from "./filtered-node-list.js";
-import { GpuCards } from "./gpu-cards.js";
-import { ImageStates } from "./images.js";
-import type { CompiledNode } from "./node.js";
-import { NodeTree, zoneKeyOf } from "./node-order.js";
-import type { NodePods } from "./node-pods.js";
-import { PlacedPods } from "./placed-pods.js";
-import type { HostPort, PodInfo } from "./pod-info.js";
-import { CPU, MEMORY } from "./resource-ids.js";
-import type { ResourceTable } from "./resources.js";
-import type { NodeInfo, SchedulerView } from "./view.js";
-import type { VolumesView, VolumeTable } from "./volumes.js";
+import { assert } from "../../base/assert.ts";
+import { withLength } from "../../base/units/columns.ts";
+import type { Labels } from "../../kube/api/metadata.ts";
+import type { DeviceCatalog } from "../devices/catalog.ts";
+import { DeviceState, type DeviceStateOptions } from "../devices/device-state.ts";
+import { ShapeAmounts } from "../fast/shape-amounts.ts";
+import { FilteredNodeList } from "./filtered-node-list.ts";
+import { GpuCards } from "./gpu-cards.ts";
+import { ImageStates } from "./images.ts";
+import type { CompiledNode } from "./node.ts";
+import { NodeTree, zoneKeyOf } from "./node-order.ts";
+import type { NodePods } from "./node-pods.ts";
+import { PlacedPods } from "./placed-pods.ts";
+import type { HostPort, PodInfo } from "./pod-info.ts";
+import { CPU, MEMORY } from "./resource-ids.ts";
+import type { ResourceTable } from "./resources.ts";
+import type { NodeInfo, SchedulerView } from "./view.ts";
+import type { VolumesView, VolumeTable } from "./volumes.ts";
 
 /**
  * A view on which an `Overlay` can be built for dry runs. It has more members than plugins see.

@@ -1,9 +1,9 @@
 /** Finds the StorageClass of each of a pod's claims, whether or not the claim exists yet. */
 
-import type { PodSpec } from "../../kube/api/pods.js";
-import { isZoneLabel } from "../../kube/api/provisioners.js";
-import { defaultClassOf } from "../../kube/api/storage.js";
-import { claimNameOf, podVolumesOf, type VolumeTable } from "./volumes.js";
+import type { PodSpec } from "../../kube/api/pods.ts";
+import { isZoneLabel } from "../../kube/api/provisioners.ts";
+import { defaultClassOf } from "../../kube/api/storage.ts";
+import { claimNameOf, podVolumesOf, type VolumeTable } from "./volumes.ts";
 
 export interface ClassedClaim {
   readonly name: string;

@@ -1,6 +1,6 @@
 /** The changes in the cluster after which an unschedulable pod may be tried again. */
-import type { PodInfo } from "./pod-info.js";
-import type { NodeInfo } from "./view.js";
+import type { PodInfo } from "./pod-info.ts";
+import type { NodeInfo } from "./view.ts";
 
 /** The events that the scheduling queue reacts to (framework.ClusterEvent, by resource and action). */
 export type ClusterEvent =

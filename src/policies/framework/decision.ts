@@ -1,6 +1,6 @@
 /** The outcome of a scheduling attempt, with kube-scheduler's status codes. */
-import type { PendingReasons, SchedulerReason } from "../../base/metrics/pending-reasons.js";
-import type { PreemptionResult } from "./post-filter.js";
+import type { PendingReasons, SchedulerReason } from "../../base/metrics/pending-reasons.ts";
+import type { PreemptionResult } from "./post-filter.ts";
 
 /**
  * With `Unschedulable`, removing pods may help, so preemption considers the node. With

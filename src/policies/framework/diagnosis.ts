@@ -1,10 +1,10 @@
 /**
  * The per-node details of one scheduling attempt, for `explain` and for comparison with recorded decisions.
  */
-import type { SchedulerCache } from "./cache.js";
-import type { Rejection } from "./decision.js";
-import type { ScanResult } from "./filter-runner.js";
-import type { PluginScores } from "./score-runner.js";
+import type { SchedulerCache } from "./cache.ts";
+import type { Rejection } from "./decision.ts";
+import type { ScanResult } from "./filter-runner.ts";
+import type { PluginScores } from "./score-runner.ts";
 
 export interface ScoreDetail {
   readonly plugin: string;

@@ -3,10 +3,10 @@
  * (framework.FitError).
  */
 
-import { type PendingReasons, podLevelReason } from "../../base/metrics/pending-reasons.js";
-import { sortTexts } from "../../base/units/lists.js";
-import { type Decision, type Rejection, unresolvable } from "./decision.js";
-import { RejectionTally } from "./tally.js";
+import { type PendingReasons, podLevelReason } from "../../base/metrics/pending-reasons.ts";
+import { sortTexts } from "../../base/units/lists.ts";
+import { type Decision, type Rejection, unresolvable } from "./decision.ts";
+import { RejectionTally } from "./tally.ts";
 
 /** The message for a cluster without nodes (scheduler.ErrNoNodesAvailable). */
 export const NO_NODES_MESSAGE = "no nodes available to schedule pods";

@@ -3,16 +3,16 @@
  * does.
  */
 
-import { assert } from "../../base/assert.js";
-import { ClusterGroups } from "../fast/cluster-groups.js";
-import type { BaseView, SchedulerCache } from "./cache.js";
-import { type Rejection, unresolvable } from "./decision.js";
-import type { Nominator } from "./nominator.js";
-import { Overlay } from "./overlay.js";
-import type { Plugin, PreFilterResult } from "./plugin.js";
-import type { PodInfo } from "./pod-info.js";
-import type { CycleState } from "./post-filter.js";
-import type { OverlayView } from "./view.js";
+import { assert } from "../../base/assert.ts";
+import { ClusterGroups } from "../fast/cluster-groups.ts";
+import type { BaseView, SchedulerCache } from "./cache.ts";
+import { type Rejection, unresolvable } from "./decision.ts";
+import type { Nominator } from "./nominator.ts";
+import { Overlay } from "./overlay.ts";
+import type { Plugin, PreFilterResult } from "./plugin.ts";
+import type { PodInfo } from "./pod-info.ts";
+import type { CycleState } from "./post-filter.ts";
+import type { OverlayView } from "./view.ts";
 
 /** Replaces the state of a plugin whose PreFilter returned Skip in this cycle. */
 const SKIPPED: unique symbol = Symbol("skipped");

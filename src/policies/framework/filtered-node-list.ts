@@ -1,4 +1,4 @@
-import type { SchedulerView } from "./view.js";
+import type { SchedulerView } from "./view.ts";
 
 /** After more changes than this, rebuilding the list costs less than inserting or removing each node. */
 const MAX_TOUCHED = 256;

@@ -1,12 +1,12 @@
 /** Builds only the filters of a profile, for callers that check where a pod fits without scheduling it. */
-import { present } from "../../base/assert.js";
-import { withOwnShortcuts } from "../fast/plugin-shortcuts.js";
-import type { SchedulerCache } from "./cache.js";
-import { FilterRunner } from "./filter-runner.js";
-import { gpuFit } from "./gpu-fit.js";
-import { Nominator } from "./nominator.js";
-import type { PluginContext, PluginFactory } from "./plugin.js";
-import type { ProfileSpec } from "./profile-spec.js";
+import { present } from "../../base/assert.ts";
+import { withOwnShortcuts } from "../fast/plugin-shortcuts.ts";
+import type { SchedulerCache } from "./cache.ts";
+import { FilterRunner } from "./filter-runner.ts";
+import { gpuFit } from "./gpu-fit.ts";
+import { Nominator } from "./nominator.ts";
+import type { PluginContext, PluginFactory } from "./plugin.ts";
+import type { ProfileSpec } from "./profile-spec.ts";
 
 /**
  * Creates the profile's Filter plugins and returns a runner for them. `registry` must contain every plugin

@@ -7,32 +7,32 @@
  * There are two implementations of Filter and Score, which make the same decision. The fast scan visits the
  * nodes in batches (see ../fast/fast-scan.ts). The reference scan calls every plugin for every node.
  */
-import { assert } from "../../base/assert.js";
-import type { RandomStreams } from "../../engine/random.js";
-import { FastScan } from "../fast/fast-scan.js";
-import { withOwnShortcuts } from "../fast/plugin-shortcuts.js";
-import type { SchedulerCache } from "./cache.js";
-import type { ClusterEvent, QueueEvent } from "./cluster-events.js";
-import { type Decision, isLackOfResources, type Rejection } from "./decision.js";
-import { diagnosisOf, type FilterDiagnosis } from "./diagnosis.js";
-import { excludedByPreFilter } from "./failure.js";
-import { FilterRunner, type ScanResult } from "./filter-runner.js";
-import { gpuFit } from "./gpu-fit.js";
-import type { JobTable } from "./job-table.js";
-import { combinedRules, controlsQueue, type JobRules } from "./jobs.js";
-import { Nominator } from "./nominator.js";
-import { OpportunisticBatch } from "./opportunistic-batch.js";
-import { Permits } from "./permits.js";
-import type { Plugin, PluginFactory, QueuedPod } from "./plugin.js";
-import type { PodInfo } from "./pod-info.js";
-import type { DisruptionBudget } from "./post-filter.js";
-import { noNodes, PostFilterRunner } from "./post-filter-runner.js";
-import type { ProfileSpec } from "./profile-spec.js";
-import { ReferenceScan } from "./reference-scan.js";
-import { feasibleNodesToFind } from "./sampling.js";
-import { ScanBuffers } from "./scan-buffers.js";
-import { type PluginScores, ScoreRunner } from "./score-runner.js";
-import { TieBreak } from "./tie-break.js";
+import { assert } from "../../base/assert.ts";
+import type { RandomStreams } from "../../engine/random.ts";
+import { FastScan } from "../fast/fast-scan.ts";
+import { withOwnShortcuts } from "../fast/plugin-shortcuts.ts";
+import type { SchedulerCache } from "./cache.ts";
+import type { ClusterEvent, QueueEvent } from "./cluster-events.ts";
+import { type Decision, isLackOfResources, type Rejection } from "./decision.ts";
+import { diagnosisOf, type FilterDiagnosis } from "./diagnosis.ts";
+import { excludedByPreFilter } from "./failure.ts";
+import { FilterRunner, type ScanResult } from "./filter-runner.ts";
+import { gpuFit } from "./gpu-fit.ts";
+import type { JobTable } from "./job-table.ts";
+import { combinedRules, controlsQueue, type JobRules } from "./jobs.ts";
+import { Nominator } from "./nominator.ts";
+import { OpportunisticBatch } from "./opportunistic-batch.ts";
+import { Permits } from "./permits.ts";
+import type { Plugin, PluginFactory, QueuedPod } from "./plugin.ts";
+import type { PodInfo } from "./pod-info.ts";
+import type { DisruptionBudget } from "./post-filter.ts";
+import { noNodes, PostFilterRunner } from "./post-filter-runner.ts";
+import type { ProfileSpec } from "./profile-spec.ts";
+import { ReferenceScan } from "./reference-scan.ts";
+import { feasibleNodesToFind } from "./sampling.ts";
+import { ScanBuffers } from "./scan-buffers.ts";
+import { type PluginScores, ScoreRunner } from "./score-runner.ts";
+import { TieBreak } from "./tie-break.ts";
 
 /** What the profiles of one scheduler share. */
 export interface FrameworkContext {

@@ -1,8 +1,8 @@
 /** Turns a gang's topology constraint into the sets of nodes within which the gang may be placed. */
-import type { GangTopology, HyperNode, HyperNodeMember } from "../../kube/api/gangs.js";
-import { compileLabelSelector, labelOf } from "../../kube/api/selectors.js";
-import type { DomainOf } from "./pod-info.js";
-import type { NodeInfo } from "./view.js";
+import type { GangTopology, HyperNode, HyperNodeMember } from "../../kube/api/gangs.ts";
+import { compileLabelSelector, labelOf } from "../../kube/api/selectors.ts";
+import type { DomainOf } from "./pod-info.ts";
+import type { NodeInfo } from "./view.ts";
 
 export class GangDomains {
   readonly #hyperNodes: readonly HyperNode[];

@@ -7,16 +7,16 @@
  * to a Job, pods that have succeeded count towards the minimum, as in Volcano.
  */
 
-import { podLevelReason } from "../../base/metrics/pending-reasons.js";
-import type { SchedulerCache } from "./cache.js";
-import type { Decision, Rejection } from "./decision.js";
-import { failureText } from "./failure.js";
-import type { SchedulingFramework } from "./framework.js";
-import type { Nominator } from "./nominator.js";
-import { MAX_NODE_SCORE } from "./plugin.js";
-import type { DomainOf, PodInfo } from "./pod-info.js";
-import { CPU, MEMORY } from "./resource-ids.js";
-import { RejectionTally } from "./tally.js";
+import { podLevelReason } from "../../base/metrics/pending-reasons.ts";
+import type { SchedulerCache } from "./cache.ts";
+import type { Decision, Rejection } from "./decision.ts";
+import { failureText } from "./failure.ts";
+import type { SchedulingFramework } from "./framework.ts";
+import type { Nominator } from "./nominator.ts";
+import { MAX_NODE_SCORE } from "./plugin.ts";
+import type { DomainOf, PodInfo } from "./pod-info.ts";
+import { CPU, MEMORY } from "./resource-ids.ts";
+import { RejectionTally } from "./tally.ts";
 
 type Failure = Extract<Decision, { kind: "unschedulable" }>;
 

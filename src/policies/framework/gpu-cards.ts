@@ -3,9 +3,9 @@
  * request must fit on a single GPU (Weng et al., USENIX ATC'23). The assignments belong to the scheduler cache, so
  * what fits is the same under every policy. A policy can only choose among the GPUs that fit.
  */
-import { GPU_MILLI, GPU_MILLI_PER_GPU } from "../../kube/api/well-known.js";
-import type { PodInfo, PodShape } from "./pod-info.js";
-import type { SchedulerView } from "./view.js";
+import { GPU_MILLI, GPU_MILLI_PER_GPU } from "../../kube/api/well-known.ts";
+import type { PodInfo, PodShape } from "./pod-info.ts";
+import type { SchedulerView } from "./view.ts";
 
 /** A demand for `gpus` GPUs with `gpuMilli` thousandths free on each. Both are 0 for a pod without GPUs. */
 export interface GpuDemand {

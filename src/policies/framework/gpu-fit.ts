@@ -1,11 +1,11 @@
-import { GPU_MILLI } from "../../kube/api/well-known.js";
-import { argsOr, DEFAULT_NODE_RESOURCES_FIT_ARGS } from "../args.js";
-import { isIgnored } from "../kubernetes/node-resources-fit.js";
-import { resolvable } from "./decision.js";
-import { fitsCards, isFractional } from "./gpu-cards.js";
-import type { Plugin } from "./plugin.js";
-import type { ProfileSpec } from "./profile-spec.js";
-import { SKIP } from "./skip.js";
+import { GPU_MILLI } from "../../kube/api/well-known.ts";
+import { argsOr, DEFAULT_NODE_RESOURCES_FIT_ARGS } from "../args.ts";
+import { isIgnored } from "../kubernetes/node-resources-fit.ts";
+import { resolvable } from "./decision.ts";
+import { fitsCards, isFractional } from "./gpu-cards.ts";
+import type { Plugin } from "./plugin.ts";
+import type { ProfileSpec } from "./profile-spec.ts";
+import { SKIP } from "./skip.ts";
 
 const NAME = "GpuFit";
 const REJECTION = resolvable(NAME, {

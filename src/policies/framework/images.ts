@@ -1,4 +1,4 @@
-import type { NodeInfo } from "./view.js";
+import type { NodeInfo } from "./view.ts";
 
 interface ImageState {
   /** The size that the first node reported. */

@@ -5,12 +5,12 @@
  * The members of a gang are placed one after the other, and a policy's filter runs in between. So that the policy sees
  * the same queue throughout, `place` only notes the node, and the job starts with the next `settle`.
  */
-import { present } from "../../base/assert.js";
-import type { SchedulerCache } from "./cache.js";
-import { type Gangs, isGangMember } from "./gangs.js";
-import type { JobRules, PolicyJob, PolicyJobs, Submission } from "./jobs.js";
-import type { PodInfo } from "./pod-info.js";
-import { RetryLimit } from "./retry-limit.js";
+import { present } from "../../base/assert.ts";
+import type { SchedulerCache } from "./cache.ts";
+import { type Gangs, isGangMember } from "./gangs.ts";
+import type { JobRules, PolicyJob, PolicyJobs, Submission } from "./jobs.ts";
+import type { PodInfo } from "./pod-info.ts";
+import { RetryLimit } from "./retry-limit.ts";
 
 export interface JobTableParts {
   readonly cache: SchedulerCache;

@@ -2,8 +2,8 @@
  * What a policy knows about jobs. A job is what the scheduler places in one step: the Pending pods of a gang, or any
  * other single pod. Times are in µs since the start of the run.
  */
-import type { PodInfo } from "./pod-info.js";
-import type { SchedulerView } from "./view.js";
+import type { PodInfo } from "./pod-info.ts";
+import type { SchedulerView } from "./view.ts";
 
 /** What a pod's owner says about its job. */
 export interface Submission {

@@ -1,7 +1,7 @@
-import { assert } from "../../base/assert.js";
-import type { Labels } from "../../kube/api/metadata.js";
-import { labelOf } from "../../kube/api/selectors.js";
-import { LABEL_REGION, LABEL_ZONE } from "../../topology/topology.js";
+import { assert } from "../../base/assert.ts";
+import type { Labels } from "../../kube/api/metadata.ts";
+import { labelOf } from "../../kube/api/selectors.ts";
+import { LABEL_REGION, LABEL_ZONE } from "../../topology/topology.ts";
 
 /**
  * The scheduler's node tree (pkg/scheduler/backend/cache/node_tree.go). Zones are kept in order of first

@@ -1,6 +1,6 @@
-import { assert } from "../../base/assert.js";
-import type { HostPort, PodInfo, PodShape } from "./pod-info.js";
-import { UsedPorts } from "./ports.js";
+import { assert } from "../../base/assert.ts";
+import type { HostPort, PodInfo, PodShape } from "./pod-info.ts";
+import { UsedPorts } from "./ports.ts";
 
 const NONE: readonly PodInfo[] = [];
 

@@ -3,10 +3,10 @@
  * (k8s.io/component-helpers/scheduling/corev1/nodeaffinity).
  */
 
-import type { NodeAffinity, NodeSelectorRequirement, NodeSelectorTerm } from "../../kube/api/affinity.js";
-import type { Labels } from "../../kube/api/metadata.js";
-import { compileMatchLabels, labelOf } from "../../kube/api/selectors.js";
-import type { NodeInfo } from "./view.js";
+import type { NodeAffinity, NodeSelectorRequirement, NodeSelectorTerm } from "../../kube/api/affinity.ts";
+import type { Labels } from "../../kube/api/metadata.ts";
+import { compileMatchLabels, labelOf } from "../../kube/api/selectors.ts";
+import type { NodeInfo } from "./view.ts";
 
 export type NodePredicate = (node: Pick<NodeInfo, "name" | "labels">) => boolean;
 

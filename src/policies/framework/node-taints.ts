@@ -1,6 +1,6 @@
 /** Decides whether a node update counts as a taint event for the scheduling queue. */
-import type { Taint } from "../../kube/api/tolerations.js";
-import type { NodeInfo } from "./view.js";
+import type { Taint } from "../../kube/api/tolerations.ts";
+import type { NodeInfo } from "./view.ts";
 
 /**
  * Returns true if the taints changed or the node was uncordoned (nodeTaintsChanged,

@@ -1,8 +1,8 @@
-import { milliValue, wholeValue } from "../../base/units/quantity.js";
-import type { Node } from "../../kube/api/nodes.js";
-import { CPU } from "./resource-ids.js";
-import { isCountedResource, type ResourceTable } from "./resources.js";
-import type { NodeInfo } from "./view.js";
+import { milliValue, wholeValue } from "../../base/units/quantity.ts";
+import type { Node } from "../../kube/api/nodes.ts";
+import { CPU } from "./resource-ids.ts";
+import { isCountedResource, type ResourceTable } from "./resources.ts";
+import type { NodeInfo } from "./view.ts";
 
 /** An amount of a resource: millicores for CPU, whole units for everything else. */
 export interface ResourceAmount {

@@ -1,4 +1,4 @@
-import type { PodInfo } from "./pod-info.js";
+import type { PodInfo } from "./pod-info.ts";
 
 /** Tracks which pods are nominated to which node (status.nominatedNodeName), in order of nomination. */
 export class Nominator {

@@ -1,5 +1,5 @@
-import { multiplyDivide } from "./integers.js";
-import { MAX_NODE_SCORE, type Normalizer } from "./plugin.js";
+import { multiplyDivide } from "./integers.ts";
+import { MAX_NODE_SCORE, type Normalizer } from "./plugin.ts";
 
 /** Maps the first `count` raw scores to 0..100, in place. */
 export function normalize(normalizer: Normalizer, scores: Float64Array, count: number): void {

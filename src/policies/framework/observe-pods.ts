@@ -1,7 +1,7 @@
 /** The callbacks of a plugin that keeps its own counts of the pods that are assigned to nodes. */
-import type { CacheObserver, SchedulerCache } from "./cache.js";
-import type { PodInfo } from "./pod-info.js";
-import type { NodeInfo } from "./view.js";
+import type { CacheObserver, SchedulerCache } from "./cache.ts";
+import type { PodInfo } from "./pod-info.ts";
+import type { NodeInfo } from "./view.ts";
 
 export interface PodListener {
   /**

@@ -12,16 +12,16 @@ import {
   type ReasonCode,
   type SchedulerReason,
   untoleratedTaintReason,
-} from "../../base/metrics/pending-reasons.js";
-import type { PodSpec } from "../../kube/api/pods.js";
-import { untoleratedTaints } from "../../kube/api/tolerations.js";
-import type { SchedulerCache } from "./cache.js";
-import { codedReasons, type Rejection } from "./decision.js";
-import type { SchedulingFramework } from "./framework.js";
-import { compileRequiredNodeAffinity } from "./node-selector.js";
-import type { PodInfo } from "./pod-info.js";
-import type { NodeInfo } from "./view.js";
-import { claimNameOf } from "./volumes.js";
+} from "../../base/metrics/pending-reasons.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
+import { untoleratedTaints } from "../../kube/api/tolerations.ts";
+import type { SchedulerCache } from "./cache.ts";
+import { codedReasons, type Rejection } from "./decision.ts";
+import type { SchedulingFramework } from "./framework.ts";
+import { compileRequiredNodeAffinity } from "./node-selector.ts";
+import type { PodInfo } from "./pod-info.ts";
+import type { NodeInfo } from "./view.ts";
+import { claimNameOf } from "./volumes.ts";
 
 /** The scheduler's view in a simulation, or the cluster of a snapshot. */
 interface Cluster {

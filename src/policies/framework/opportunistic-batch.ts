@@ -3,13 +3,13 @@
  * plugin and only one of them fits on a node, the scheduler scores the nodes for the first pod and gives the
  * following pods the next best nodes without scoring again.
  */
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { isAtLeast } from "../../kube/api/version.js";
-import { argsOr, DEFAULT_INTER_POD_AFFINITY_ARGS, DEFAULT_POD_TOPOLOGY_SPREAD_ARGS } from "../args.js";
-import { NodeHeap } from "./node-heap.js";
-import type { PluginFactory } from "./plugin.js";
-import type { PodShape } from "./pod-info.js";
-import type { ProfileSpec } from "./profile-spec.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { isAtLeast } from "../../kube/api/version.ts";
+import { argsOr, DEFAULT_INTER_POD_AFFINITY_ARGS, DEFAULT_POD_TOPOLOGY_SPREAD_ARGS } from "../args.ts";
+import { NodeHeap } from "./node-heap.ts";
+import type { PluginFactory } from "./plugin.ts";
+import type { PodShape } from "./pod-info.ts";
+import type { ProfileSpec } from "./profile-spec.ts";
 
 /** maxBatchAge in batch.go. */
 const AGE_MAX_US = SECOND / 2;

@@ -2,13 +2,13 @@
  * A copy-on-write view on top of another view, for dry runs. Only the nodes that it changes are copied, and
  * their pod lists are copied only when they are read.
  */
-import type { Labels } from "../../kube/api/metadata.js";
-import type { BaseView } from "./cache.js";
-import type { NodePods } from "./node-pods.js";
-import type { HostPort, PodInfo } from "./pod-info.js";
-import type { ResourceIds } from "./resource-ids.js";
-import type { NodeInfo, OverlayView } from "./view.js";
-import type { VolumesView } from "./volumes.js";
+import type { Labels } from "../../kube/api/metadata.ts";
+import type { BaseView } from "./cache.ts";
+import type { NodePods } from "./node-pods.ts";
+import type { HostPort, PodInfo } from "./pod-info.ts";
+import type { ResourceIds } from "./resource-ids.ts";
+import type { NodeInfo, OverlayView } from "./view.ts";
+import type { VolumesView } from "./volumes.ts";
 
 interface Shadow {
   readonly node: number;

@@ -2,8 +2,8 @@
  * Runs the Permit extension point and the related hooks, for pods that have been assigned a node but may have
  * to wait before they are bound.
  */
-import type { PermitResult, Plugin } from "./plugin.js";
-import type { PodInfo } from "./pod-info.js";
+import type { PermitResult, Plugin } from "./plugin.ts";
+import type { PodInfo } from "./pod-info.ts";
 
 export class Permits {
   readonly #plugins: readonly Plugin[];

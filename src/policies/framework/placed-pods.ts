@@ -3,11 +3,11 @@
  * node to its pods would cost a CPU cache miss. The per-node lists that plugins read (`NodePods`) are built
  * on demand and stay valid until the node's pods change.
  */
-import { assert } from "../../base/assert.js";
-import { withLength } from "../../base/units/columns.js";
-import { NodePods } from "./node-pods.js";
-import type { PodInfo } from "./pod-info.js";
-import { UsedPorts } from "./ports.js";
+import { assert } from "../../base/assert.ts";
+import { withLength } from "../../base/units/columns.ts";
+import { NodePods } from "./node-pods.ts";
+import type { PodInfo } from "./pod-info.ts";
+import { UsedPorts } from "./ports.ts";
 
 /**
  * The layout of a node's row in `#nodes`. START and END delimit the node's pods in `#pods`, and LIMIT is the

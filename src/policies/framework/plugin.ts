@@ -3,19 +3,19 @@
  * those of kube-scheduler (k8s.io/kube-scheduler/framework). Nothing here depends on clocks, queues or API
  * servers.
  */
-import type { RandomStreams } from "../../engine/random.js";
-import type { KubernetesVersion } from "../../kube/api/version.js";
-import type { GroupedRule } from "../fast/grouped-rule.js";
-import type { ArgDeclarations } from "../policy-args.js";
-import type { TypicalPod } from "../research/gpu-cards/fragmentation.js";
-import type { SchedulerCache } from "./cache.js";
-import type { ClusterEvent, QueueEvent } from "./cluster-events.js";
-import type { Rejection } from "./decision.js";
-import type { JobRules, PolicyJobs } from "./jobs.js";
-import type { PodInfo, PodShape } from "./pod-info.js";
-import type { PostFilterContext, PostFilterResult } from "./post-filter.js";
-import type { ResourceIds } from "./resource-ids.js";
-import type { SchedulerView } from "./view.js";
+import type { RandomStreams } from "../../engine/random.ts";
+import type { KubernetesVersion } from "../../kube/api/version.ts";
+import type { GroupedRule } from "../fast/grouped-rule.ts";
+import type { ArgDeclarations } from "../policy-args.ts";
+import type { TypicalPod } from "../research/gpu-cards/fragmentation.ts";
+import type { SchedulerCache } from "./cache.ts";
+import type { ClusterEvent, QueueEvent } from "./cluster-events.ts";
+import type { Rejection } from "./decision.ts";
+import type { JobRules, PolicyJobs } from "./jobs.ts";
+import type { PodInfo, PodShape } from "./pod-info.ts";
+import type { PostFilterContext, PostFilterResult } from "./post-filter.ts";
+import type { ResourceIds } from "./resource-ids.ts";
+import type { SchedulerView } from "./view.ts";
 
 /** The highest normalised score (framework.MaxNodeScore). */
 export const MAX_NODE_SCORE = 100;

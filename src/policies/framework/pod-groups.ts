@@ -1,10 +1,10 @@
 /** Finds the group of a pod: a PodGroup of Coscheduling, or a gang of Kubernetes or Volcano. */
-import { type GangPolicy, type SchedulingGroup, VOLCANO_SCHEDULER } from "../../kube/api/gangs.js";
-import type { Labels } from "../../kube/api/metadata.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { PodSpec } from "../../kube/api/pods.js";
-import { GangDomains } from "./gang-domains.js";
-import type { PodGroupInfo } from "./pod-info.js";
+import { type GangPolicy, type SchedulingGroup, VOLCANO_SCHEDULER } from "../../kube/api/gangs.ts";
+import type { Labels } from "../../kube/api/metadata.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
+import { GangDomains } from "./gang-domains.ts";
+import type { PodGroupInfo } from "./pod-info.ts";
 
 /** The label that assigns a pod to a PodGroup, as in scheduler-plugins (util.PodGroupLabel). */
 const LABEL = "scheduling.x-k8s.io/pod-group";

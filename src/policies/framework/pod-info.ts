@@ -1,11 +1,11 @@
 /** A pod as the scheduler sees it: its identity, and its spec in compiled form. */
 
-import type { TopologySpreadConstraint } from "../../kube/api/affinity.js";
-import type { PodResourceClaim } from "../../kube/api/devices.js";
-import type { Labels } from "../../kube/api/metadata.js";
-import type { InTreeDisk } from "../../kube/api/pods.js";
-import type { Toleration } from "../../kube/api/tolerations.js";
-import type { NodeInfo } from "./view.js";
+import type { TopologySpreadConstraint } from "../../kube/api/affinity.ts";
+import type { PodResourceClaim } from "../../kube/api/devices.ts";
+import type { Labels } from "../../kube/api/metadata.ts";
+import type { InTreeDisk } from "../../kube/api/pods.ts";
+import type { Toleration } from "../../kube/api/tolerations.ts";
+import type { NodeInfo } from "./view.ts";
 
 /** A label selector or node selector, compiled to a predicate over labels. */
 export type LabelPredicate = (labels: Labels) => boolean;

@@ -1,5 +1,5 @@
-import { entityNumber } from "../../engine/random.js";
-import type { PodInfo } from "./pod-info.js";
+import { entityNumber } from "../../engine/random.ts";
+import type { PodInfo } from "./pod-info.ts";
 
 /**
  * Returns a number that identifies the pod in random streams. It is derived from the namespace and name, so

@@ -4,9 +4,9 @@
  * rounded up at the end.
  */
 
-import { fromMilli, fromWhole, milliValue, type Quantity, wholeValue } from "../../base/units/quantity.js";
-import type { Container } from "../../kube/api/containers.js";
-import type { PodSpec } from "../../kube/api/pods.js";
+import { fromMilli, fromWhole, milliValue, type Quantity, wholeValue } from "../../base/units/quantity.ts";
+import type { Container } from "../../kube/api/containers.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
 
 /** Amounts by resource name. */
 export type Requests = ReadonlyMap<string, Quantity>;

@@ -3,14 +3,14 @@
  * not cache them, so callers reuse one shape for the pods of a template.
  */
 
-import type { Labels } from "../../kube/api/metadata.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { PodSpec } from "../../kube/api/pods.js";
-import { allOf } from "../../kube/api/selectors.js";
-import { PodGroups } from "./pod-groups.js";
-import type { LabelPredicate, PodShape } from "./pod-info.js";
-import type { ResourceTable } from "./resources.js";
-import { compileShape } from "./shape.js";
+import type { Labels } from "../../kube/api/metadata.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
+import { allOf } from "../../kube/api/selectors.ts";
+import { PodGroups } from "./pod-groups.ts";
+import type { LabelPredicate, PodShape } from "./pod-info.ts";
+import type { ResourceTable } from "./resources.ts";
+import { compileShape } from "./shape.ts";
 
 export class PodShapes {
   readonly #resources: ResourceTable;

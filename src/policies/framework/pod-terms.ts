@@ -1,9 +1,9 @@
 /** Compiles pod affinity terms and topology spread constraints to predicates over pods. */
 
-import type { PodAffinityTerm, TopologySpreadConstraint } from "../../kube/api/affinity.js";
-import type { LabelSelector, LabelSelectorRequirement, Labels } from "../../kube/api/metadata.js";
-import { compileLabelSelector, isEmptySelector, labelOf, neededLabels } from "../../kube/api/selectors.js";
-import type { AffinityTerm, SpreadConstraint } from "./pod-info.js";
+import type { PodAffinityTerm, TopologySpreadConstraint } from "../../kube/api/affinity.ts";
+import type { LabelSelector, LabelSelectorRequirement, Labels } from "../../kube/api/metadata.ts";
+import { compileLabelSelector, isEmptySelector, labelOf, neededLabels } from "../../kube/api/selectors.ts";
+import type { AffinityTerm, SpreadConstraint } from "./pod-info.ts";
 
 /** The pod that the terms belong to. */
 interface Owner {

@@ -1,4 +1,4 @@
-import type { HostPort } from "./pod-info.js";
+import type { HostPort } from "./pod-info.ts";
 
 const ANY_IP = "0.0.0.0";
 

@@ -1,9 +1,9 @@
-import { assert } from "../../base/assert.js";
-import type { CounterBasedStream } from "../../engine/random.js";
-import { type AttemptShortcuts, DryRunShortcuts, NO_SHORTCUTS } from "../fast/dry-run-shortcuts.js";
-import { hasBuiltInPostFilter } from "../fast/plugin-shortcuts.js";
-import type { SchedulerCache } from "./cache.js";
-import type { Decision, Rejection } from "./decision.js";
+import { assert } from "../../base/assert.ts";
+import type { CounterBasedStream } from "../../engine/random.ts";
+import { type AttemptShortcuts, DryRunShortcuts, NO_SHORTCUTS } from "../fast/dry-run-shortcuts.ts";
+import { hasBuiltInPostFilter } from "../fast/plugin-shortcuts.ts";
+import type { SchedulerCache } from "./cache.ts";
+import type { Decision, Rejection } from "./decision.ts";
 import {
   excludedByPreFilter,
   failureText,
@@ -11,15 +11,15 @@ import {
   NO_NODES_MESSAGE,
   preFilterText,
   RejectionMap,
-} from "./failure.js";
-import type { FilterRunner, PreFilterOutcome, ScanResult } from "./filter-runner.js";
-import type { Nominator } from "./nominator.js";
-import { Overlay } from "./overlay.js";
-import type { Plugin } from "./plugin.js";
-import type { PodInfo } from "./pod-info.js";
-import { podNumber } from "./pod-number.js";
-import type { DisruptionBudget, PostFilterContext, PreemptionResult } from "./post-filter.js";
-import { RejectionTally } from "./tally.js";
+} from "./failure.ts";
+import type { FilterRunner, PreFilterOutcome, ScanResult } from "./filter-runner.ts";
+import type { Nominator } from "./nominator.ts";
+import { Overlay } from "./overlay.ts";
+import type { Plugin } from "./plugin.ts";
+import type { PodInfo } from "./pod-info.ts";
+import { podNumber } from "./pod-number.ts";
+import type { DisruptionBudget, PostFilterContext, PreemptionResult } from "./post-filter.ts";
+import { RejectionTally } from "./tally.ts";
 
 /** The cluster state that preemption reads. */
 interface PreemptionInputs {

@@ -1,8 +1,8 @@
 /** The input and the result of the PostFilter extension point, at which preemption runs. */
-import type { ReasonCount } from "../../base/metrics/pending-reasons.js";
-import type { Rejection } from "./decision.js";
-import type { LabelPredicate, PodInfo } from "./pod-info.js";
-import type { OverlayView, SchedulerView } from "./view.js";
+import type { ReasonCount } from "../../base/metrics/pending-reasons.ts";
+import type { Rejection } from "./decision.ts";
+import type { LabelPredicate, PodInfo } from "./pod-info.ts";
+import type { OverlayView, SchedulerView } from "./view.ts";
 
 /** What a PostFilter plugin may use. */
 export interface PostFilterContext {

@@ -1,6 +1,6 @@
 /** The configuration from which a scheduling framework is built. */
-import type { KubernetesVersion } from "../../kube/api/version.js";
-import type { TypicalPod } from "../research/gpu-cards/fragmentation.js";
+import type { KubernetesVersion } from "../../kube/api/version.ts";
+import type { TypicalPod } from "../research/gpu-cards/fragmentation.ts";
 
 /** A scheduler profile as plain data: the plugins that run, with their weights and arguments. */
 export interface ProfileSpec {

@@ -2,11 +2,11 @@
  * Finds the feasible nodes as kube-scheduler does (findNodesThatFitPod), by running each filter on each node.
  * The differential tests compare the fast scan with this implementation.
  */
-import type { SchedulerCache } from "./cache.js";
-import type { FilterRunner, ScanResult } from "./filter-runner.js";
-import type { PodInfo } from "./pod-info.js";
-import type { CycleState } from "./post-filter.js";
-import type { ScanBuffers } from "./scan-buffers.js";
+import type { SchedulerCache } from "./cache.ts";
+import type { FilterRunner, ScanResult } from "./filter-runner.ts";
+import type { PodInfo } from "./pod-info.ts";
+import type { CycleState } from "./post-filter.ts";
+import type { ScanBuffers } from "./scan-buffers.ts";
 
 export class ReferenceScan {
   readonly #cache: SchedulerCache;

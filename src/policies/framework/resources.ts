@@ -1,5 +1,5 @@
-import { assert } from "../../base/assert.js";
-import { CPU, EPHEMERAL_STORAGE, MEMORY, type ResourceIds } from "./resource-ids.js";
+import { assert } from "../../base/assert.ts";
+import { CPU, EPHEMERAL_STORAGE, MEMORY, type ResourceIds } from "./resource-ids.ts";
 
 /**
  * Maps resource names to consecutive integer ids. cpu, memory and ephemeral-storage come first, and the

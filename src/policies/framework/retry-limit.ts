@@ -3,7 +3,7 @@
  * engine sees no livelock, but an hour takes billions of passes. The number of passes that may follow each other
  * grows with the square of their interval, so that polling at a practical interval never reaches it.
  */
-import { type Micros, SECOND } from "../../base/units/time.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
 
 /** A program answers this many requests in about a second. */
 const PASSES_MIN = 5000;

@@ -1,5 +1,5 @@
-import type { Rejection } from "./decision.js";
-import type { PreFilterOutcome, ScanResult } from "./filter-runner.js";
+import type { Rejection } from "./decision.ts";
+import type { PreFilterOutcome, ScanResult } from "./filter-runner.ts";
 
 /** The buffers in which a scan collects feasible and rejected nodes. Every attempt reuses them. */
 export class ScanBuffers {

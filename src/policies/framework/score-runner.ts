@@ -1,8 +1,8 @@
 /** Runs PreScore, Score and NormalizeScore for one profile, and applies the plugin weights. */
-import type { BaseView } from "./cache.js";
-import { normalize } from "./normalize.js";
-import { MAX_NODE_SCORE, type Plugin } from "./plugin.js";
-import type { PodInfo } from "./pod-info.js";
+import type { BaseView } from "./cache.ts";
+import { normalize } from "./normalize.ts";
+import { MAX_NODE_SCORE, type Plugin } from "./plugin.ts";
+import type { PodInfo } from "./pod-info.ts";
 
 export interface ScorePlugin {
   readonly plugin: Plugin;

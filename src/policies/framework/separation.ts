@@ -1,5 +1,5 @@
-import type { PodShape } from "./pod-info.js";
-import type { SchedulerView } from "./view.js";
+import type { PodShape } from "./pod-info.ts";
+import type { SchedulerView } from "./view.ts";
 
 /**
  * Returns the topology keys of the domains that two pods may not share. The InterPodAffinity filter applies a required

@@ -1,23 +1,23 @@
-import { orEmpty } from "../../base/units/lists.js";
-import { milliValue } from "../../base/units/quantity.js";
-import type { PodAffinityTerm, WeightedPodAffinityTerm } from "../../kube/api/affinity.js";
-import type { Labels } from "../../kube/api/metadata.js";
-import { type PodSpec, sidecarsOf } from "../../kube/api/pods.js";
-import { GPU_MILLI } from "../../kube/api/well-known.js";
-import { gpuDemandOf } from "./gpu-cards.js";
+import { orEmpty } from "../../base/units/lists.ts";
+import { milliValue } from "../../base/units/quantity.ts";
+import type { PodAffinityTerm, WeightedPodAffinityTerm } from "../../kube/api/affinity.ts";
+import type { Labels } from "../../kube/api/metadata.ts";
+import { type PodSpec, sidecarsOf } from "../../kube/api/pods.ts";
+import { GPU_MILLI } from "../../kube/api/well-known.ts";
+import { gpuDemandOf } from "./gpu-cards.ts";
 import {
   compilePreferredNodeAffinity,
   compileRequiredNodeAffinity,
   labelKeysReadBy,
   nodeNamesOf,
-} from "./node-selector.js";
-import type { AffinityTerm, HostPort, LabelPredicate, PodGroupInfo, PodShape } from "./pod-info.js";
-import { podRequestsOf, type Requests, roundedAmount } from "./pod-requests.js";
-import { compileAffinityTerm, compileSpreadConstraint } from "./pod-terms.js";
-import { hostPortOf } from "./ports.js";
-import { EPHEMERAL_STORAGE } from "./resource-ids.js";
-import { isCountedResource, type ResourceTable } from "./resources.js";
-import { podVolumesOf } from "./volumes.js";
+} from "./node-selector.ts";
+import type { AffinityTerm, HostPort, LabelPredicate, PodGroupInfo, PodShape } from "./pod-info.ts";
+import { podRequestsOf, type Requests, roundedAmount } from "./pod-requests.ts";
+import { compileAffinityTerm, compileSpreadConstraint } from "./pod-terms.ts";
+import { hostPortOf } from "./ports.ts";
+import { EPHEMERAL_STORAGE } from "./resource-ids.ts";
+import { isCountedResource, type ResourceTable } from "./resources.ts";
+import { podVolumesOf } from "./volumes.ts";
 
 /** The input from which a pod shape is compiled. */
 export interface ShapeInput {

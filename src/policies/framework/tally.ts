@@ -1,5 +1,5 @@
-import type { ReasonCount, SchedulerReason } from "../../base/metrics/pending-reasons.js";
-import { codedReasons, type Rejection } from "./decision.js";
+import type { ReasonCount, SchedulerReason } from "../../base/metrics/pending-reasons.ts";
+import { codedReasons, type Rejection } from "./decision.ts";
 
 /** Counts how many nodes rejected a pod and why, without recording which nodes they are. */
 export class RejectionTally {

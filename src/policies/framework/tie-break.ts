@@ -1,9 +1,9 @@
-import type { CounterBasedStream } from "../../engine/random.js";
-import type { SchedulerCache } from "./cache.js";
-import { topOfHeap } from "./node-heap.js";
-import type { PodInfo } from "./pod-info.js";
-import { podNumber } from "./pod-number.js";
-import type { ProfileSpec } from "./profile-spec.js";
+import type { CounterBasedStream } from "../../engine/random.ts";
+import type { SchedulerCache } from "./cache.ts";
+import { topOfHeap } from "./node-heap.ts";
+import type { PodInfo } from "./pod-info.ts";
+import { podNumber } from "./pod-number.ts";
+import type { ProfileSpec } from "./profile-spec.ts";
 
 /**
  * Chooses among the nodes that share the best total score. The profile's `tieBreak` selects the rule.

@@ -1,12 +1,12 @@
 /** What a plugin can read about the cluster: the nodes and the pods on them. */
 
-import type { Labels } from "../../kube/api/metadata.js";
-import type { ContainerImage } from "../../kube/api/nodes.js";
-import type { Taint } from "../../kube/api/tolerations.js";
-import type { DeviceState } from "../devices/device-state.js";
-import type { HostPort, PodInfo } from "./pod-info.js";
-import type { ResourceIds } from "./resource-ids.js";
-import type { VolumesView } from "./volumes.js";
+import type { Labels } from "../../kube/api/metadata.ts";
+import type { ContainerImage } from "../../kube/api/nodes.ts";
+import type { Taint } from "../../kube/api/tolerations.ts";
+import type { DeviceState } from "../devices/device-state.ts";
+import type { HostPort, PodInfo } from "./pod-info.ts";
+import type { ResourceIds } from "./resource-ids.ts";
+import type { VolumesView } from "./volumes.ts";
 
 /**
  * The properties of a node that do not depend on its pods. The whole object is replaced when the Node object

@@ -3,11 +3,11 @@
  * objects. Like the API server's objects, one table may serve several caches (one per scheduler leader).
  */
 
-import { IndexedMap } from "../../base/units/indexed-map.js";
-import type { Labels } from "../../kube/api/metadata.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { PodSpec } from "../../kube/api/pods.js";
-import { compileLabelSelector, labelOf } from "../../kube/api/selectors.js";
+import { IndexedMap } from "../../base/units/indexed-map.ts";
+import type { Labels } from "../../kube/api/metadata.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
+import { compileLabelSelector, labelOf } from "../../kube/api/selectors.ts";
 import type {
   ClaimTemplate,
   CSIDriver,
@@ -18,11 +18,11 @@ import type {
   StorageClass,
   VolumeAttachment,
   VolumeObject,
-} from "../../kube/api/storage.js";
-import { type Pin, pinsOf, StorageClassPins } from "../fast/volume-pins.js";
-import { compileNodeSelectorTerms, labelKeysReadBy } from "./node-selector.js";
-import type { PodVolume } from "./pod-info.js";
-import type { NodeInfo } from "./view.js";
+} from "../../kube/api/storage.ts";
+import { type Pin, pinsOf, StorageClassPins } from "../fast/volume-pins.ts";
+import { compileNodeSelectorTerms, labelKeysReadBy } from "./node-selector.ts";
+import type { PodVolume } from "./pod-info.ts";
+import type { NodeInfo } from "./view.ts";
 
 /** A persistent volume with its node affinity compiled. */
 export interface VolumeInfo {

@@ -1,9 +1,9 @@
-import { assert } from "../../base/assert.js";
-import type { Labels } from "../../kube/api/metadata.js";
-import { type Rejection, resolvable, unresolvable } from "../framework/decision.js";
-import type { AffinityTerm, PodInfo, PodShape } from "../framework/pod-info.js";
-import type { NodeInfo, SchedulerView } from "../framework/view.js";
-import type { DomainColumn, TopologyDomains } from "./topology-domains.js";
+import { assert } from "../../base/assert.ts";
+import type { Labels } from "../../kube/api/metadata.ts";
+import { type Rejection, resolvable, unresolvable } from "../framework/decision.ts";
+import type { AffinityTerm, PodInfo, PodShape } from "../framework/pod-info.ts";
+import type { NodeInfo, SchedulerView } from "../framework/view.ts";
+import type { DomainColumn, TopologyDomains } from "./topology-domains.ts";
 
 export const REQUIRED_AFFINITY = unresolvable("InterPodAffinity", {
   code: "affinity",

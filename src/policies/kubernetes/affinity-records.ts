@@ -1,7 +1,7 @@
-import type { Labels } from "../../kube/api/metadata.js";
-import type { AffinityTerm, PodShape } from "../framework/pod-info.js";
-import type { SchedulerView } from "../framework/view.js";
-import type { TopologyDomains } from "./topology-domains.js";
+import type { Labels } from "../../kube/api/metadata.ts";
+import type { AffinityTerm, PodShape } from "../framework/pod-info.ts";
+import type { SchedulerView } from "../framework/view.ts";
+import type { TopologyDomains } from "./topology-domains.ts";
 
 /** A pod affinity or anti-affinity term of an existing pod. It caches which incoming pods it selects. */
 export class ExistingTerm {

@@ -1,10 +1,10 @@
-import type { InterPodAffinityArgs } from "../args.js";
-import { MAX_NODE_SCORE } from "../framework/plugin.js";
-import type { AffinityTerm, PodInfo, PodShape } from "../framework/pod-info.js";
-import type { NodeInfo, SchedulerView } from "../framework/view.js";
-import { selectsForIncoming } from "./affinity-filter.js";
-import type { AffinityRecord, ExistingTerm, PodRecords } from "./affinity-records.js";
-import type { DomainColumn } from "./topology-domains.js";
+import type { InterPodAffinityArgs } from "../args.ts";
+import { MAX_NODE_SCORE } from "../framework/plugin.ts";
+import type { AffinityTerm, PodInfo, PodShape } from "../framework/pod-info.ts";
+import type { NodeInfo, SchedulerView } from "../framework/view.ts";
+import { selectsForIncoming } from "./affinity-filter.ts";
+import type { AffinityRecord, ExistingTerm, PodRecords } from "./affinity-records.ts";
+import type { DomainColumn } from "./topology-domains.ts";
 
 /**
  * InterPodAffinity's PreScore state: the summed term weights per topology domain, for each topology key of a

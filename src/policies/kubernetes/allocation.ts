@@ -2,10 +2,10 @@
  * Code that the scores of NodeResourcesFit and NodeResourcesBalancedAllocation share
  * (resourceAllocationScorer in pkg/scheduler/framework/plugins/noderesources).
  */
-import type { ResourceSpec } from "../args.js";
-import { MAX_NODE_SCORE } from "../framework/plugin.js";
-import { EPHEMERAL_STORAGE } from "../framework/resource-ids.js";
-import type { SchedulerView } from "../framework/view.js";
+import type { ResourceSpec } from "../args.ts";
+import { MAX_NODE_SCORE } from "../framework/plugin.ts";
+import { EPHEMERAL_STORAGE } from "../framework/resource-ids.ts";
+import type { SchedulerView } from "../framework/view.ts";
 
 /** A configured resource that is scored for a pod, with the pod's request. */
 export interface ScoredResource {

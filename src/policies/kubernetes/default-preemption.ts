@@ -1,12 +1,12 @@
-import { argsOr, DEFAULT_PREEMPTION_ARGS, type DefaultPreemptionArgs } from "../args.js";
-import { type Rejection, unresolvable } from "../framework/decision.js";
-import { failureText, RejectionMap } from "../framework/failure.js";
-import type { PluginFactory } from "../framework/plugin.js";
-import type { PodInfo } from "../framework/pod-info.js";
-import type { CycleState, PostFilterContext, PostFilterResult } from "../framework/post-filter.js";
-import { RejectionTally } from "../framework/tally.js";
-import type { OverlayView, SchedulerView } from "../framework/view.js";
-import { VictimBudgets } from "./victim-budgets.js";
+import { argsOr, DEFAULT_PREEMPTION_ARGS, type DefaultPreemptionArgs } from "../args.ts";
+import { type Rejection, unresolvable } from "../framework/decision.ts";
+import { failureText, RejectionMap } from "../framework/failure.ts";
+import type { PluginFactory } from "../framework/plugin.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
+import type { CycleState, PostFilterContext, PostFilterResult } from "../framework/post-filter.ts";
+import { RejectionTally } from "../framework/tally.ts";
+import type { OverlayView, SchedulerView } from "../framework/view.ts";
+import { VictimBudgets } from "./victim-budgets.ts";
 
 /**
  * DefaultPreemption of kube-scheduler v1.34. When no node is feasible, it looks for nodes that would be

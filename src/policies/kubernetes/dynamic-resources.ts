@@ -1,15 +1,15 @@
-import { isAtLeast } from "../../kube/api/version.js";
-import type { Allocation } from "../devices/allocator.js";
-import type { PodClaim } from "../devices/catalog.js";
-import type { DeviceState } from "../devices/device-state.js";
-import { reaches } from "../devices/pools.js";
-import type { QueueEvent } from "../framework/cluster-events.js";
-import { type Rejection, unresolvable } from "../framework/decision.js";
-import type { Plugin, PluginContext, PluginFactory } from "../framework/plugin.js";
-import type { PodInfo } from "../framework/pod-info.js";
-import type { PostFilterResult } from "../framework/post-filter.js";
-import { SKIP } from "../framework/skip.js";
-import type { SchedulerView } from "../framework/view.js";
+import { isAtLeast } from "../../kube/api/version.ts";
+import type { Allocation } from "../devices/allocator.ts";
+import type { PodClaim } from "../devices/catalog.ts";
+import type { DeviceState } from "../devices/device-state.ts";
+import { reaches } from "../devices/pools.ts";
+import type { QueueEvent } from "../framework/cluster-events.ts";
+import { type Rejection, unresolvable } from "../framework/decision.ts";
+import type { Plugin, PluginContext, PluginFactory } from "../framework/plugin.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
+import type { PostFilterResult } from "../framework/post-filter.ts";
+import { SKIP } from "../framework/skip.ts";
+import type { SchedulerView } from "../framework/view.ts";
 
 const NAME = "DynamicResources";
 

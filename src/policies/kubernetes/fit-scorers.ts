@@ -1,9 +1,9 @@
 /** The scoring strategies of NodeResourcesFit. All arithmetic matches Go's 64-bit integer arithmetic. */
-import type { ScoringStrategy, UtilizationShapePoint } from "../args.js";
-import { multiplyDivide } from "../framework/integers.js";
-import { MAX_NODE_SCORE } from "../framework/plugin.js";
-import type { SchedulerView } from "../framework/view.js";
-import type { ScoredResource } from "./allocation.js";
+import type { ScoringStrategy, UtilizationShapePoint } from "../args.ts";
+import { multiplyDivide } from "../framework/integers.ts";
+import { MAX_NODE_SCORE } from "../framework/plugin.ts";
+import type { SchedulerView } from "../framework/view.ts";
+import type { ScoredResource } from "./allocation.ts";
 
 /** Returns the amount of a resource that is already requested on a node. */
 export type RequestedOf = (view: SchedulerView, node: number, resource: number) => number;

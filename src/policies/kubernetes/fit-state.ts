@@ -1,5 +1,5 @@
-import type { SchedulerReason } from "../../base/metrics/pending-reasons.js";
-import type { Rejection } from "../framework/decision.js";
+import type { SchedulerReason } from "../../base/metrics/pending-reasons.ts";
+import type { Rejection } from "../framework/decision.ts";
 
 /**
  * With more requested resources than this, the bitmask of insufficient ones no longer fits exactly in a

@@ -1,7 +1,7 @@
-import { isAtLeast } from "../../kube/api/version.js";
-import { GroupedImageRule } from "../fast/plugins/image-rule.js";
-import { MAX_NODE_SCORE, type Plugin, type PluginFactory } from "../framework/plugin.js";
-import type { NodeInfo } from "../framework/view.js";
+import { isAtLeast } from "../../kube/api/version.ts";
+import { GroupedImageRule } from "../fast/plugins/image-rule.ts";
+import { MAX_NODE_SCORE, type Plugin, type PluginFactory } from "../framework/plugin.ts";
+import type { NodeInfo } from "../framework/view.ts";
 
 const MEBIBYTE = 1024 * 1024;
 /** A total image size below this scores 0 (imagelocality.minThreshold). */

@@ -1,25 +1,25 @@
-import { isAtLeast } from "../../kube/api/version.js";
-import { argsOr, DEFAULT_INTER_POD_AFFINITY_ARGS, type InterPodAffinityArgs } from "../args.js";
-import { GroupedAffinityRule } from "../fast/plugins/affinity-rule.js";
-import type { QueueEvent } from "../framework/cluster-events.js";
-import type { Plugin, PluginFactory } from "../framework/plugin.js";
-import type { AffinityTerm, PodInfo, PodShape } from "../framework/pod-info.js";
-import { SKIP } from "../framework/skip.js";
+import { isAtLeast } from "../../kube/api/version.ts";
+import { argsOr, DEFAULT_INTER_POD_AFFINITY_ARGS, type InterPodAffinityArgs } from "../args.ts";
+import { GroupedAffinityRule } from "../fast/plugins/affinity-rule.ts";
+import type { QueueEvent } from "../framework/cluster-events.ts";
+import type { Plugin, PluginFactory } from "../framework/plugin.ts";
+import type { AffinityTerm, PodInfo, PodShape } from "../framework/pod-info.ts";
+import { SKIP } from "../framework/skip.ts";
 import {
   type AffinityState,
   cloneAffinity,
   countAffinity,
   filterAffinity,
   updateAffinity,
-} from "./affinity-filter.js";
-import { PodRecords } from "./affinity-records.js";
+} from "./affinity-filter.ts";
+import { PodRecords } from "./affinity-records.ts";
 import {
   type AffinityScoreState,
   normalizeAffinity,
   scoreAffinity,
   sumAffinityWeights,
-} from "./affinity-score.js";
-import { TopologyDomains } from "./topology-domains.js";
+} from "./affinity-score.ts";
+import { TopologyDomains } from "./topology-domains.ts";
 
 /**
  * InterPodAffinity applies the incoming pod's required and preferred terms to the

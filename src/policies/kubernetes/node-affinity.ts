@@ -1,13 +1,13 @@
-import { argsOr, DEFAULT_NODE_AFFINITY_ARGS } from "../args.js";
-import { unresolvable } from "../framework/decision.js";
+import { argsOr, DEFAULT_NODE_AFFINITY_ARGS } from "../args.ts";
+import { unresolvable } from "../framework/decision.ts";
 import {
   compileNodeSelectorTerms,
   compilePreferredNodeAffinity,
   labelKeysReadBy,
-} from "../framework/node-selector.js";
-import type { PluginFactory } from "../framework/plugin.js";
-import { SKIP } from "../framework/skip.js";
-import type { NodeInfo } from "../framework/view.js";
+} from "../framework/node-selector.ts";
+import type { PluginFactory } from "../framework/plugin.ts";
+import { SKIP } from "../framework/skip.ts";
+import type { NodeInfo } from "../framework/view.ts";
 
 const NAME = "NodeAffinity";
 

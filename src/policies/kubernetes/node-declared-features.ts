@@ -1,8 +1,8 @@
-import { unresolvable } from "../framework/decision.js";
-import type { PluginFactory } from "../framework/plugin.js";
-import type { PodInfo } from "../framework/pod-info.js";
-import { SKIP } from "../framework/skip.js";
-import type { NodeInfo } from "../framework/view.js";
+import { unresolvable } from "../framework/decision.ts";
+import type { PluginFactory } from "../framework/plugin.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
+import { SKIP } from "../framework/skip.ts";
+import type { NodeInfo } from "../framework/view.ts";
 
 const NAME = "NodeDeclaredFeatures";
 

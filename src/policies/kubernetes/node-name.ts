@@ -1,5 +1,5 @@
-import { unresolvable } from "../framework/decision.js";
-import type { PluginFactory } from "../framework/plugin.js";
+import { unresolvable } from "../framework/decision.ts";
+import type { PluginFactory } from "../framework/plugin.ts";
 
 const REJECTION = unresolvable("NodeName", {
   code: "nodeSelector",

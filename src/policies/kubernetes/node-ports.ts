@@ -1,7 +1,7 @@
-import { resolvable } from "../framework/decision.js";
-import type { PluginFactory } from "../framework/plugin.js";
-import { UsedPorts } from "../framework/ports.js";
-import { SKIP } from "../framework/skip.js";
+import { resolvable } from "../framework/decision.ts";
+import type { PluginFactory } from "../framework/plugin.ts";
+import { UsedPorts } from "../framework/ports.ts";
+import { SKIP } from "../framework/skip.ts";
 
 const REJECTION = resolvable("NodePorts", {
   code: "ports",

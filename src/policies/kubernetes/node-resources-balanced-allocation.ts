@@ -1,10 +1,10 @@
-import { isAtLeast } from "../../kube/api/version.js";
-import { argsOr, DEFAULT_BALANCED_ALLOCATION_ARGS } from "../args.js";
-import { ResourceScoreRule } from "../fast/plugins/resource-rules.js";
-import type { Plugin, PluginFactory } from "../framework/plugin.js";
-import { SKIP } from "../framework/skip.js";
-import type { SchedulerView } from "../framework/view.js";
-import { balanceChangeScore, balanceScore, type ScoredResource, scoredResources } from "./allocation.js";
+import { isAtLeast } from "../../kube/api/version.ts";
+import { argsOr, DEFAULT_BALANCED_ALLOCATION_ARGS } from "../args.ts";
+import { ResourceScoreRule } from "../fast/plugins/resource-rules.ts";
+import type { Plugin, PluginFactory } from "../framework/plugin.ts";
+import { SKIP } from "../framework/skip.ts";
+import type { SchedulerView } from "../framework/view.ts";
+import { balanceChangeScore, balanceScore, type ScoredResource, scoredResources } from "./allocation.ts";
 
 const NAME = "NodeResourcesBalancedAllocation";
 

@@ -1,15 +1,15 @@
-import { argsOr, DEFAULT_NODE_RESOURCES_FIT_ARGS, type NodeResourcesFitArgs } from "../args.js";
-import { GroupedFitRule } from "../fast/plugins/resource-rules.js";
-import type { EventNode } from "../framework/cluster-events.js";
-import { type Rejection, resolvable, unresolvable } from "../framework/decision.js";
-import type { Plugin, PluginContext, PluginFactory } from "../framework/plugin.js";
-import type { PodInfo } from "../framework/pod-info.js";
-import { CPU, MEMORY } from "../framework/resource-ids.js";
-import { isExtendedResource } from "../framework/resources.js";
-import type { SchedulerView } from "../framework/view.js";
-import { type ScoredResource, scoredResources } from "./allocation.js";
-import { scorerOf } from "./fit-scorers.js";
-import { type FitState, insufficient, MAX_CACHEABLE_RESOURCES, TOO_MANY_PODS } from "./fit-state.js";
+import { argsOr, DEFAULT_NODE_RESOURCES_FIT_ARGS, type NodeResourcesFitArgs } from "../args.ts";
+import { GroupedFitRule } from "../fast/plugins/resource-rules.ts";
+import type { EventNode } from "../framework/cluster-events.ts";
+import { type Rejection, resolvable, unresolvable } from "../framework/decision.ts";
+import type { Plugin, PluginContext, PluginFactory } from "../framework/plugin.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
+import { CPU, MEMORY } from "../framework/resource-ids.ts";
+import { isExtendedResource } from "../framework/resources.ts";
+import type { SchedulerView } from "../framework/view.ts";
+import { type ScoredResource, scoredResources } from "./allocation.ts";
+import { scorerOf } from "./fit-scorers.ts";
+import { type FitState, insufficient, MAX_CACHEABLE_RESOURCES, TOO_MANY_PODS } from "./fit-state.ts";
 
 const NAME = "NodeResourcesFit";
 

@@ -1,7 +1,7 @@
-import { isTolerated, type Taint } from "../../kube/api/tolerations.js";
-import { TAINT_UNSCHEDULABLE } from "../../kube/api/well-known.js";
-import { unresolvable } from "../framework/decision.js";
-import type { PluginFactory } from "../framework/plugin.js";
+import { isTolerated, type Taint } from "../../kube/api/tolerations.ts";
+import { TAINT_UNSCHEDULABLE } from "../../kube/api/well-known.ts";
+import { unresolvable } from "../framework/decision.ts";
+import type { PluginFactory } from "../framework/plugin.ts";
 
 const TAINT: Taint = { key: TAINT_UNSCHEDULABLE, value: "", effect: "NoSchedule" };
 

@@ -1,12 +1,12 @@
-import { driverOf, handleOf } from "../../kube/api/migrated-volumes.js";
-import type { InTreeDisk } from "../../kube/api/pods.js";
-import type { PersistentVolumeClaim } from "../../kube/api/storage.js";
-import { type Rejection, resolvable, unresolvable } from "../framework/decision.js";
-import type { Plugin, PluginFactory } from "../framework/plugin.js";
-import type { PodInfo } from "../framework/pod-info.js";
-import { SKIP } from "../framework/skip.js";
-import type { VolumesView } from "../framework/volumes.js";
-import { claimsOf, classOf, isClaim, notFound, whyNotOwned } from "./volume-claims.js";
+import { driverOf, handleOf } from "../../kube/api/migrated-volumes.ts";
+import type { InTreeDisk } from "../../kube/api/pods.ts";
+import type { PersistentVolumeClaim } from "../../kube/api/storage.ts";
+import { type Rejection, resolvable, unresolvable } from "../framework/decision.ts";
+import type { Plugin, PluginFactory } from "../framework/plugin.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
+import { SKIP } from "../framework/skip.ts";
+import type { VolumesView } from "../framework/volumes.ts";
+import { claimsOf, classOf, isClaim, notFound, whyNotOwned } from "./volume-claims.ts";
 
 const NAME = "NodeVolumeLimits";
 

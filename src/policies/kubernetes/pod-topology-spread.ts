@@ -1,12 +1,12 @@
-import { argsOr, DEFAULT_POD_TOPOLOGY_SPREAD_ARGS, type PodTopologySpreadArgs } from "../args.js";
-import { GroupedSpreadRule } from "../fast/plugins/spread-rule.js";
-import type { Plugin, PluginFactory } from "../framework/plugin.js";
-import { SKIP } from "../framework/skip.js";
-import { ConstraintCache } from "./spread-constraints.js";
-import { cloneHard, countHard, filterHard, type SpreadState, updateHard } from "./spread-filter.js";
-import { mayRebalance } from "./spread-hint.js";
-import { countSoft, normalizeSoft, type SpreadScoreState, scoreSoft } from "./spread-score.js";
-import { TopologyDomains } from "./topology-domains.js";
+import { argsOr, DEFAULT_POD_TOPOLOGY_SPREAD_ARGS, type PodTopologySpreadArgs } from "../args.ts";
+import { GroupedSpreadRule } from "../fast/plugins/spread-rule.ts";
+import type { Plugin, PluginFactory } from "../framework/plugin.ts";
+import { SKIP } from "../framework/skip.ts";
+import { ConstraintCache } from "./spread-constraints.ts";
+import { cloneHard, countHard, filterHard, type SpreadState, updateHard } from "./spread-filter.ts";
+import { mayRebalance } from "./spread-hint.ts";
+import { countSoft, normalizeSoft, type SpreadScoreState, scoreSoft } from "./spread-score.ts";
+import { TopologyDomains } from "./topology-domains.ts";
 
 /**
  * PodTopologySpread of kube-scheduler v1.34. It keeps the numbers of matching pods in the domains of a

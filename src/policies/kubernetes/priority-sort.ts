@@ -1,4 +1,4 @@
-import type { PluginFactory, QueuedPod } from "../framework/plugin.js";
+import type { PluginFactory, QueuedPod } from "../framework/plugin.ts";
 
 /** PrioritySort orders pods by descending priority, and then by how long they have waited. */
 export const prioritySort: PluginFactory = {

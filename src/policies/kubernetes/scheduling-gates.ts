@@ -1,5 +1,5 @@
-import { unresolvable } from "../framework/decision.js";
-import type { PluginFactory } from "../framework/plugin.js";
+import { unresolvable } from "../framework/decision.ts";
+import type { PluginFactory } from "../framework/plugin.ts";
 
 /** SchedulingGates keeps a pod out of the active queue while it has a scheduling gate. */
 export const schedulingGates: PluginFactory = {

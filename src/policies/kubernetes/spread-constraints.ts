@@ -1,10 +1,10 @@
-import { untoleratedTaints } from "../../kube/api/tolerations.js";
-import { LABEL_HOSTNAME, LABEL_ZONE } from "../../topology/topology.js";
-import type { PodTopologySpreadArgs } from "../args.js";
-import { ShapeMap } from "../fast/shape-map.js";
-import type { LabelPredicate, PodInfo, PodShape, SpreadConstraint } from "../framework/pod-info.js";
-import type { NodeInfo } from "../framework/view.js";
-import type { DomainColumn, TopologyDomains } from "./topology-domains.js";
+import { untoleratedTaints } from "../../kube/api/tolerations.ts";
+import { LABEL_HOSTNAME, LABEL_ZONE } from "../../topology/topology.ts";
+import type { PodTopologySpreadArgs } from "../args.ts";
+import { ShapeMap } from "../fast/shape-map.ts";
+import type { LabelPredicate, PodInfo, PodShape, SpreadConstraint } from "../framework/pod-info.ts";
+import type { NodeInfo } from "../framework/view.ts";
+import type { DomainColumn, TopologyDomains } from "./topology-domains.ts";
 
 /** One spread constraint of one pod shape, ready for counting. */
 export interface CountedConstraint {

@@ -1,14 +1,14 @@
-import { assert } from "../../base/assert.js";
-import { type Rejection, resolvable, unresolvable } from "../framework/decision.js";
-import type { PodInfo } from "../framework/pod-info.js";
-import type { SchedulerView } from "../framework/view.js";
+import { assert } from "../../base/assert.ts";
+import { type Rejection, resolvable, unresolvable } from "../framework/decision.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
+import type { SchedulerView } from "../framework/view.ts";
 import {
   type CountedConstraint,
   countPods,
   countsPod,
   hasAllKeys,
   includesNode,
-} from "./spread-constraints.js";
+} from "./spread-constraints.ts";
 
 const REASON = "node(s) didn't match pod topology spread constraints";
 

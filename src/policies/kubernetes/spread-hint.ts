@@ -1,10 +1,10 @@
 /** PodTopologySpread's queueing hints (podtopologyspread/plugin.go, isSchedulableAfterPodChange and ...NodeChange). */
 
-import type { QueueEvent } from "../framework/cluster-events.js";
-import { sameTaints } from "../framework/node-taints.js";
-import type { PodInfo } from "../framework/pod-info.js";
-import type { NodeInfo } from "../framework/view.js";
-import { type CountedConstraint, hasAllLabels } from "./spread-constraints.js";
+import type { QueueEvent } from "../framework/cluster-events.ts";
+import { sameTaints } from "../framework/node-taints.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
+import type { NodeInfo } from "../framework/view.ts";
+import { type CountedConstraint, hasAllLabels } from "./spread-constraints.ts";
 
 /**
  * Returns true if the event may make the pod schedulable after one of these DoNotSchedule constraints

@@ -1,13 +1,13 @@
-import { MAX_NODE_SCORE } from "../framework/plugin.js";
-import type { PodInfo } from "../framework/pod-info.js";
-import type { SchedulerView } from "../framework/view.js";
+import { MAX_NODE_SCORE } from "../framework/plugin.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
+import type { SchedulerView } from "../framework/view.ts";
 import {
   type CountedConstraint,
   countPods,
   hasAllKeys,
   includesNode,
   type ShapeConstraints,
-} from "./spread-constraints.js";
+} from "./spread-constraints.ts";
 
 /**
  * PodTopologySpread's PreScore state for one pod. The arrays have one entry per ScheduleAnyway constraint.

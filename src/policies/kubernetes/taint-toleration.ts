@@ -1,7 +1,7 @@
-import { untoleratedTaintReason } from "../../base/metrics/pending-reasons.js";
-import { isTolerated, type Taint, type Toleration, toleratesAll } from "../../kube/api/tolerations.js";
-import { type Rejection, unresolvable } from "../framework/decision.js";
-import type { Plugin, PluginFactory } from "../framework/plugin.js";
+import { untoleratedTaintReason } from "../../base/metrics/pending-reasons.ts";
+import { isTolerated, type Taint, type Toleration, toleratesAll } from "../../kube/api/tolerations.ts";
+import { type Rejection, unresolvable } from "../framework/decision.ts";
+import type { Plugin, PluginFactory } from "../framework/plugin.ts";
 
 /**
  * TaintToleration rejects nodes with a NoSchedule or NoExecute taint that the pod does not tolerate. It

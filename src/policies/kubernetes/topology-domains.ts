@@ -1,5 +1,5 @@
-import { labelOf } from "../../kube/api/selectors.js";
-import type { NodeInfo } from "../framework/view.js";
+import { labelOf } from "../../kube/api/selectors.ts";
+import type { NodeInfo } from "../framework/view.ts";
 
 /**
  * Maps the topology domains of one key to small integers. Each label value gets the next id when it is first

@@ -1,7 +1,7 @@
-import { SelectorIndex } from "../../kube/api/selector-index.js";
-import { ShapeMap } from "../fast/shape-map.js";
-import type { PodInfo, PodShape } from "../framework/pod-info.js";
-import type { DisruptionBudget } from "../framework/post-filter.js";
+import { SelectorIndex } from "../../kube/api/selector-index.ts";
+import { ShapeMap } from "../fast/shape-map.ts";
+import type { PodInfo, PodShape } from "../framework/pod-info.ts";
+import type { DisruptionBudget } from "../framework/post-filter.ts";
 
 /**
  * Decides which preemption victims would violate a PodDisruptionBudget. It caches which budgets cover each

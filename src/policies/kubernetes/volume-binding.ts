@@ -1,12 +1,12 @@
-import type { MissingClass, SchedulerReason } from "../../base/metrics/pending-reasons.js";
-import type { PersistentVolumeClaim, StorageClass } from "../../kube/api/storage.js";
-import { VolumeBindingRule } from "../fast/plugins/volume-rule.js";
-import { type Rejection, unresolvable } from "../framework/decision.js";
-import type { Plugin, PluginFactory } from "../framework/plugin.js";
-import type { PodInfo } from "../framework/pod-info.js";
-import { SKIP } from "../framework/skip.js";
-import type { NodeInfo } from "../framework/view.js";
-import { topologyAllows, type VolumeInfo, type VolumesView } from "../framework/volumes.js";
+import type { MissingClass, SchedulerReason } from "../../base/metrics/pending-reasons.ts";
+import type { PersistentVolumeClaim, StorageClass } from "../../kube/api/storage.ts";
+import { VolumeBindingRule } from "../fast/plugins/volume-rule.ts";
+import { type Rejection, unresolvable } from "../framework/decision.ts";
+import type { Plugin, PluginFactory } from "../framework/plugin.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
+import { SKIP } from "../framework/skip.ts";
+import type { NodeInfo } from "../framework/view.ts";
+import { topologyAllows, type VolumeInfo, type VolumesView } from "../framework/volumes.ts";
 import {
   claimsOf,
   classOf,
@@ -19,7 +19,7 @@ import {
   preBoundVolumes,
   SELECTED_NODE,
   whyNotOwned,
-} from "./volume-claims.js";
+} from "./volume-claims.ts";
 
 const NAME = "VolumeBinding";
 

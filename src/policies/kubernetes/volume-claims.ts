@@ -1,10 +1,10 @@
 /** Looks up a pod's claims for the volume plugins, and finds a persistent volume that matches a claim. */
 
-import { compileLabelSelector } from "../../kube/api/selectors.js";
-import type { PersistentVolume, PersistentVolumeClaim } from "../../kube/api/storage.js";
-import type { PodInfo, PodVolume } from "../framework/pod-info.js";
-import type { NodeInfo } from "../framework/view.js";
-import { claimNameOf, type VolumeInfo, type VolumesView } from "../framework/volumes.js";
+import { compileLabelSelector } from "../../kube/api/selectors.ts";
+import type { PersistentVolume, PersistentVolumeClaim } from "../../kube/api/storage.ts";
+import type { PodInfo, PodVolume } from "../framework/pod-info.ts";
+import type { NodeInfo } from "../framework/view.ts";
+import { claimNameOf, type VolumeInfo, type VolumesView } from "../framework/volumes.ts";
 
 /**
  * The annotation that the volume controller sets once both sides of a binding are written

@@ -5,25 +5,25 @@
  * writes and on waiting for the provisioner (up to bindTimeoutSeconds, 600 by default) is not modelled here.
  */
 
-import { assert } from "../../base/assert.js";
-import type { NodeSelectorTerm } from "../../kube/api/affinity.js";
-import { newMetadata } from "../../kube/api/metadata.js";
-import { driverOf } from "../../kube/api/migrated-volumes.js";
-import { isNodeLocal, isZonal, isZoneLabel } from "../../kube/api/provisioners.js";
-import { labelOf } from "../../kube/api/selectors.js";
+import { assert } from "../../base/assert.ts";
+import type { NodeSelectorTerm } from "../../kube/api/affinity.ts";
+import { newMetadata } from "../../kube/api/metadata.ts";
+import { driverOf } from "../../kube/api/migrated-volumes.ts";
+import { isNodeLocal, isZonal, isZoneLabel } from "../../kube/api/provisioners.ts";
+import { labelOf } from "../../kube/api/selectors.ts";
 import {
   defaultClassOf,
   type PersistentVolume,
   type PersistentVolumeClaim,
   type StorageClass,
   withReplicaZone,
-} from "../../kube/api/storage.js";
-import { LABEL_HOSTNAME, LABEL_ZONE } from "../../kube/api/well-known.js";
-import type { SchedulerCache } from "../framework/cache.js";
-import type { PodInfo } from "../framework/pod-info.js";
-import type { NodeInfo } from "../framework/view.js";
-import type { VolumeInfo, VolumesView, VolumeTable } from "../framework/volumes.js";
-import { classifyClaims, findPodVolumes } from "./volume-binding.js";
+} from "../../kube/api/storage.ts";
+import { LABEL_HOSTNAME, LABEL_ZONE } from "../../kube/api/well-known.ts";
+import type { SchedulerCache } from "../framework/cache.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
+import type { NodeInfo } from "../framework/view.ts";
+import type { VolumeInfo, VolumesView, VolumeTable } from "../framework/volumes.ts";
+import { classifyClaims, findPodVolumes } from "./volume-binding.ts";
 import {
   BIND_COMPLETED,
   classOf,
@@ -31,8 +31,8 @@ import {
   isForClaim,
   NO_PROVISIONER,
   preBoundVolumes,
-} from "./volume-claims.js";
-import { immediateTopology, type LabelledNode } from "./volume-topology.js";
+} from "./volume-claims.ts";
+import { immediateTopology, type LabelledNode } from "./volume-topology.ts";
 
 /**
  * Processes the claims that have no status.phase yet, as is the case for claims from manifests rather than

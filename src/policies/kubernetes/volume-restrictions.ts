@@ -1,13 +1,13 @@
-import type { InTreeDisk } from "../../kube/api/pods.js";
-import type { SchedulerCache } from "../framework/cache.js";
-import { type Rejection, resolvable, unresolvable } from "../framework/decision.js";
-import { observePods } from "../framework/observe-pods.js";
-import type { Plugin, PluginFactory } from "../framework/plugin.js";
-import type { PodInfo } from "../framework/pod-info.js";
-import { SKIP } from "../framework/skip.js";
-import type { SchedulerView } from "../framework/view.js";
-import { claimNameOf } from "../framework/volumes.js";
-import { claimsOf, isNamedClaim, notFound } from "./volume-claims.js";
+import type { InTreeDisk } from "../../kube/api/pods.ts";
+import type { SchedulerCache } from "../framework/cache.ts";
+import { type Rejection, resolvable, unresolvable } from "../framework/decision.ts";
+import { observePods } from "../framework/observe-pods.ts";
+import type { Plugin, PluginFactory } from "../framework/plugin.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
+import { SKIP } from "../framework/skip.ts";
+import type { SchedulerView } from "../framework/view.ts";
+import { claimNameOf } from "../framework/volumes.ts";
+import { claimsOf, isNamedClaim, notFound } from "./volume-claims.ts";
 
 const NAME = "VolumeRestrictions";
 

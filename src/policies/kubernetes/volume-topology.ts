@@ -3,14 +3,14 @@
  * and takes the topologies in turn by the claim's name (GenerateAccessibilityRequirements in pkg/controller/topology.go
  * of kubernetes-csi/external-provisioner). The drivers of zonal disks use the topology that it prefers.
  */
-import { sortTexts } from "../../base/units/lists.js";
-import { driverOf } from "../../kube/api/migrated-volumes.js";
-import { isNodeLocal, isZonal, isZoneLabel } from "../../kube/api/provisioners.js";
-import { labelOf } from "../../kube/api/selectors.js";
-import type { StorageClass } from "../../kube/api/storage.js";
-import { LABEL_HOSTNAME, LABEL_ZONE } from "../../kube/api/well-known.js";
-import type { NodeInfo } from "../framework/view.js";
-import { topologyAllows, type VolumesView } from "../framework/volumes.js";
+import { sortTexts } from "../../base/units/lists.ts";
+import { driverOf } from "../../kube/api/migrated-volumes.ts";
+import { isNodeLocal, isZonal, isZoneLabel } from "../../kube/api/provisioners.ts";
+import { labelOf } from "../../kube/api/selectors.ts";
+import type { StorageClass } from "../../kube/api/storage.ts";
+import { LABEL_HOSTNAME, LABEL_ZONE } from "../../kube/api/well-known.ts";
+import type { NodeInfo } from "../framework/view.ts";
+import { topologyAllows, type VolumesView } from "../framework/volumes.ts";
 
 export type LabelledNode = Pick<NodeInfo, "name" | "labels">;
 

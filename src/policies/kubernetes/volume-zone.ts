@@ -1,13 +1,13 @@
-import { labelOf } from "../../kube/api/selectors.js";
-import type { PersistentVolume } from "../../kube/api/storage.js";
-import { LABEL_REGION, LABEL_REGION_BETA, LABEL_ZONE, LABEL_ZONE_BETA } from "../../kube/api/well-known.js";
-import { unresolvable } from "../framework/decision.js";
-import type { Plugin, PluginFactory } from "../framework/plugin.js";
-import type { PodInfo } from "../framework/pod-info.js";
-import { SKIP } from "../framework/skip.js";
-import type { NodeInfo } from "../framework/view.js";
-import type { VolumesView } from "../framework/volumes.js";
-import { claimsOf, classOf, isNamedClaim, notFound } from "./volume-claims.js";
+import { labelOf } from "../../kube/api/selectors.ts";
+import type { PersistentVolume } from "../../kube/api/storage.ts";
+import { LABEL_REGION, LABEL_REGION_BETA, LABEL_ZONE, LABEL_ZONE_BETA } from "../../kube/api/well-known.ts";
+import { unresolvable } from "../framework/decision.ts";
+import type { Plugin, PluginFactory } from "../framework/plugin.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
+import { SKIP } from "../framework/skip.ts";
+import type { NodeInfo } from "../framework/view.ts";
+import type { VolumesView } from "../framework/volumes.ts";
+import { claimsOf, classOf, isNamedClaim, notFound } from "./volume-claims.ts";
 
 const NAME = "VolumeZone";
 

@@ -3,10 +3,10 @@
  * for each search. Here every queue keeps its Workloads in victim order, and a search merges those lists only
  * as far as it needs them.
  */
-import type { PreemptionReason } from "../../base/metrics/queues.js";
-import type { Amounts, QuotaNode } from "./quota-tree.js";
-import type { Queue, Victim, VictimSearch, Workload } from "./types.js";
-import { candidatesIn, compareVictims, fewestVictims } from "./victims.js";
+import type { PreemptionReason } from "../../base/metrics/queues.ts";
+import type { Amounts, QuotaNode } from "./quota-tree.ts";
+import type { Queue, Victim, VictimSearch, Workload } from "./types.ts";
+import { candidatesIn, compareVictims, fewestVictims } from "./victims.ts";
 
 /**
  * The ranks of queues, in the order in which they give victims. Another queue is RECLAIMABLE if the preemptor

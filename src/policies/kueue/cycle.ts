@@ -3,12 +3,12 @@
  * as if it were alone. The heads then claim their quota one after the other, and a head whose quota has gone
  * to an earlier one is skipped. The cycle only decides: it leaves all usage as it found it.
  */
-import { PODS } from "./demand.js";
-import { type Assignment, assignFlavors, findVictims } from "./flavors.js";
-import type { Amounts, QuotaNode } from "./quota-tree.js";
-import { compareShares, shareOf } from "./shares.js";
-import type { Head, QueueState, Victim, Workload } from "./types.js";
-import { without } from "./victims.js";
+import { PODS } from "./demand.ts";
+import { type Assignment, assignFlavors, findVictims } from "./flavors.ts";
+import type { Amounts, QuotaNode } from "./quota-tree.ts";
+import { compareShares, shareOf } from "./shares.ts";
+import type { Head, QueueState, Victim, Workload } from "./types.ts";
+import { without } from "./victims.ts";
 
 interface Nomination extends Head {
   readonly assignment: Assignment;

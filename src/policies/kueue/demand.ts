@@ -1,9 +1,9 @@
 /** Computes what a Workload asks for (totalRequestsFromPodSets in pkg/workload). */
-import type { KueueSettings, PodSet } from "../../kube/api/kueue.js";
-import type { PodSpec } from "../../kube/api/pods.js";
-import { podRequestsOf } from "../framework/pod-requests.js";
-import { amountOf } from "./quota-tree.js";
-import type { PodSetRequest, QuotaDemand } from "./types.js";
+import type { KueueSettings, PodSet } from "../../kube/api/kueue.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
+import { podRequestsOf } from "../framework/pod-requests.ts";
+import { amountOf } from "./quota-tree.ts";
+import type { PodSetRequest, QuotaDemand } from "./types.ts";
 
 /** The resource that counts pods. It applies only in a ClusterQueue that covers it. */
 export const PODS = "pods";

@@ -1,7 +1,7 @@
 /** Counts the devices of a pod's ResourceClaimTemplates against quota (pkg/dra/claims.go of Kueue). */
-import type { ResourceClaimTemplate } from "../../kube/api/devices.js";
-import type { KueueSettings } from "../../kube/api/kueue.js";
-import type { PodSpec } from "../../kube/api/pods.js";
+import type { ResourceClaimTemplate } from "../../kube/api/devices.ts";
+import type { KueueSettings } from "../../kube/api/kueue.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
 
 /** Returns the number of devices by quota resource, or the reason why Kueue does not admit such a pod. */
 export function claimedDevices(

@@ -1,9 +1,9 @@
 /** Explains why a Workload waits for quota. */
-import { amountText } from "./amount-text.js";
-import { nominate } from "./cycle.js";
-import type { Kueue } from "./kueue.js";
-import type { Pair } from "./quota-tree.js";
-import type { Queue, Workload } from "./types.js";
+import { amountText } from "./amount-text.ts";
+import { nominate } from "./cycle.ts";
+import type { Kueue } from "./kueue.ts";
+import type { Pair } from "./quota-tree.ts";
+import type { Queue, Workload } from "./types.ts";
 
 export interface WaitReason {
   /** Kueue's own message for the Workload's `QuotaReserved=False` condition, if it were tried now. */

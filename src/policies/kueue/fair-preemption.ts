@@ -1,10 +1,10 @@
 /** Preemption with fair sharing (fairPreemptions in pkg/scheduler/preemption). */
-import { present } from "../../base/assert.js";
-import type { FairSharingStrategy } from "../../kube/api/kueue.js";
-import type { QuotaNode } from "./quota-tree.js";
-import { compareShares, type Share, shareOf } from "./shares.js";
-import type { Victim, VictimSearch, Workload } from "./types.js";
-import { candidatesIn, compareVictims, fewestVictims, without } from "./victims.js";
+import { present } from "../../base/assert.ts";
+import type { FairSharingStrategy } from "../../kube/api/kueue.ts";
+import type { QuotaNode } from "./quota-tree.ts";
+import { compareShares, type Share, shareOf } from "./shares.ts";
+import type { Victim, VictimSearch, Workload } from "./types.ts";
+import { candidatesIn, compareVictims, fewestVictims, without } from "./victims.ts";
 
 /** The remaining candidates of each queue. The next one is the last of its list. */
 type Candidates = Map<QuotaNode, Workload[]>;

@@ -2,17 +2,17 @@
  * Chooses a flavor for each resource of a Workload (pkg/scheduler/flavorassigner). For each pod set and
  * resource group, a scan grades the flavors in their listed order until one is good enough to stop at.
  */
-import type { ClusterQueue, PodSetAssignment, ResourceFlavor, ResourceGroup } from "../../kube/api/kueue.js";
-import type { PodSpec } from "../../kube/api/pods.js";
-import { isTolerated } from "../../kube/api/tolerations.js";
-import { compileRequiredNodeAffinity } from "../framework/node-selector.js";
-import { amountText } from "./amount-text.js";
-import { classicalVictims } from "./classical-preemption.js";
-import { PODS } from "./demand.js";
-import { fairVictims } from "./fair-preemption.js";
-import type { Amounts } from "./quota-tree.js";
-import type { Head, PodSetRequest, QueueState, ScanPositions, Victim, VictimSearch } from "./types.js";
-import { without } from "./victims.js";
+import type { ClusterQueue, PodSetAssignment, ResourceFlavor, ResourceGroup } from "../../kube/api/kueue.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
+import { isTolerated } from "../../kube/api/tolerations.ts";
+import { compileRequiredNodeAffinity } from "../framework/node-selector.ts";
+import { amountText } from "./amount-text.ts";
+import { classicalVictims } from "./classical-preemption.ts";
+import { PODS } from "./demand.ts";
+import { fairVictims } from "./fair-preemption.ts";
+import type { Amounts } from "./quota-tree.ts";
+import type { Head, PodSetRequest, QueueState, ScanPositions, Victim, VictimSearch } from "./types.ts";
+import { without } from "./victims.ts";
 
 export interface Assignment {
   readonly mode: "Fit" | "Preempt" | "NoFit";

@@ -1,11 +1,11 @@
 /** Gives Kueue the Workloads that exist at the start: those of Jobs, and Workload objects of other owners. */
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { KueueWorkload } from "../../kube/api/kueue.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { Job } from "../../kube/api/workloads.js";
-import { admissionGateOf, type JobRequest, type KueueJobs } from "./jobs.js";
-import type { Kueue } from "./kueue.js";
-import type { Workload } from "./types.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { KueueWorkload } from "../../kube/api/kueue.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { Job } from "../../kube/api/workloads.ts";
+import { admissionGateOf, type JobRequest, type KueueJobs } from "./jobs.ts";
+import type { Kueue } from "./kueue.ts";
+import type { Workload } from "./types.ts";
 
 /**
  * Returns the object behind each Workload. Times from a snapshot are moved to before time 0. Objects without a

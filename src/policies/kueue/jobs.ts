@@ -1,5 +1,5 @@
 /** Kueue's integration of batch/v1 Jobs (pkg/controller/jobs/job): from a Job to a Workload, and back. */
-import type { ResourceClaimTemplate } from "../../kube/api/devices.js";
+import type { ResourceClaimTemplate } from "../../kube/api/devices.ts";
 import {
   ANNOTATION_ADMISSION_GATED_BY,
   ANNOTATION_COMPLETIONS_EQUAL_PARALLELISM,
@@ -14,17 +14,17 @@ import {
   type PodSet,
   type PodSetAssignment,
   type ResourceFlavor,
-} from "../../kube/api/kueue.js";
-import type { Labels, ObjectMeta } from "../../kube/api/metadata.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { PodSpec } from "../../kube/api/pods.js";
-import { compileLabelSelector } from "../../kube/api/selectors.js";
-import type { Job } from "../../kube/api/workloads.js";
-import { demandOf } from "./demand.js";
-import { claimedDevices } from "./devices.js";
-import { flavorMismatch } from "./flavors.js";
-import type { Kueue } from "./kueue.js";
-import type { QuotaDemand, Submission, Workload } from "./types.js";
+} from "../../kube/api/kueue.ts";
+import type { Labels, ObjectMeta } from "../../kube/api/metadata.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
+import { compileLabelSelector } from "../../kube/api/selectors.ts";
+import type { Job } from "../../kube/api/workloads.ts";
+import { demandOf } from "./demand.ts";
+import { claimedDevices } from "./devices.ts";
+import { flavorMismatch } from "./flavors.ts";
+import type { Kueue } from "./kueue.ts";
+import type { QuotaDemand, Submission, Workload } from "./types.ts";
 
 /** The kinds that create Jobs and that Kueue admits as a whole (pkg/controller/jobs). Their Jobs get no Workload. */
 const ADMITTED_OWNERS: ReadonlySet<string> = new Set([

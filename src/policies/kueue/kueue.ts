@@ -3,19 +3,19 @@
  * runs scheduling cycles, stops the victims that they name, and calls `tick` once a second while `needsTick`.
  */
 
-import { present } from "../../base/assert.js";
-import type { PreemptionReason } from "../../base/metrics/queues.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { ClusterQueue, KueueSettings, LocalQueue, PodSetAssignment } from "../../kube/api/kueue.js";
-import type { Labels } from "../../kube/api/metadata.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { compileLabelSelector } from "../../kube/api/selectors.js";
-import { decideCycle, type Verdict } from "./cycle.js";
-import { type Amounts, type QuotaNode, QuotaTree } from "./quota-tree.js";
-import { insertSorted, removeSorted } from "./sorted-list.js";
-import type { Admission, Head, Queue, QueueState, Submission, Victim, Workload } from "./types.js";
-import { charge, compareVictims, nodeOf } from "./victims.js";
-import { WaitingList } from "./waiting-list.js";
+import { present } from "../../base/assert.ts";
+import type { PreemptionReason } from "../../base/metrics/queues.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { ClusterQueue, KueueSettings, LocalQueue, PodSetAssignment } from "../../kube/api/kueue.ts";
+import type { Labels } from "../../kube/api/metadata.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { compileLabelSelector } from "../../kube/api/selectors.ts";
+import { decideCycle, type Verdict } from "./cycle.ts";
+import { type Amounts, type QuotaNode, QuotaTree } from "./quota-tree.ts";
+import { insertSorted, removeSorted } from "./sorted-list.ts";
+import type { Admission, Head, Queue, QueueState, Submission, Victim, Workload } from "./types.ts";
+import { charge, compareVictims, nodeOf } from "./victims.ts";
+import { WaitingList } from "./waiting-list.ts";
 
 export interface Preemption extends Victim {
   readonly by: Workload;

@@ -4,9 +4,9 @@
  * as usage of the parent too. All amounts are per pair of flavor and resource: millicores for CPU, and whole
  * units for everything else.
  */
-import { present } from "../../base/assert.js";
-import { milliValue, type Quantity, wholeValue } from "../../base/units/quantity.js";
-import type { ClusterQueue, Cohort } from "../../kube/api/kueue.js";
+import { present } from "../../base/assert.ts";
+import { milliValue, type Quantity, wholeValue } from "../../base/units/quantity.ts";
+import type { ClusterQueue, Cohort } from "../../kube/api/kueue.ts";
 
 /** Amounts by the id of a {@link Pair}. */
 export type Amounts = ReadonlyMap<number, number>;

@@ -1,7 +1,7 @@
 /** Runs Kueue until nothing changes, in a cluster where victims stop at once. */
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { CycleResult, Kueue } from "./kueue.js";
-import type { Workload } from "./types.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { CycleResult, Kueue } from "./kueue.ts";
+import type { Workload } from "./types.ts";
 
 /** Workloads can preempt each other without end. A Workload that is preempted more often is in such a loop. */
 const PREEMPTIONS_MAX = 20;

@@ -1,5 +1,5 @@
 /** The dominant resource share of fair sharing (pkg/cache/scheduler/fair_sharing.go). */
-import type { Pairs, QuotaNode } from "./quota-tree.js";
+import type { Pairs, QuotaNode } from "./quota-tree.ts";
 
 export interface Share {
   /** The largest part that the node borrows of any resource that its parent can lend, in thousandths. */

@@ -1,14 +1,14 @@
 /** The state that Kueue's decisions read. `Kueue` in kueue.ts owns and changes it. */
-import type { PreemptionReason } from "../../base/metrics/queues.js";
-import type { Micros } from "../../base/units/time.js";
+import type { PreemptionReason } from "../../base/metrics/queues.ts";
+import type { Micros } from "../../base/units/time.ts";
 import type {
   ClusterQueue,
   FairSharingStrategy,
   PodSet,
   PodSetAssignment,
   ResourceFlavor,
-} from "../../kube/api/kueue.js";
-import type { Amounts, Pairs, QuotaNode } from "./quota-tree.js";
+} from "../../kube/api/kueue.ts";
+import type { Amounts, Pairs, QuotaNode } from "./quota-tree.ts";
 
 export interface PodSetRequest extends PodSet {
   /** The requests of one pod, in the order in which Kueue visits the resources. It always includes `pods`. */

@@ -1,7 +1,7 @@
 /** The parts that classical and fair preemption share: the choice and order of candidates, and their trial removal. */
-import { present } from "../../base/assert.js";
-import type { QuotaNode } from "./quota-tree.js";
-import type { Queue, Victim, VictimSearch, Workload } from "./types.js";
+import { present } from "../../base/assert.ts";
+import type { QuotaNode } from "./quota-tree.ts";
+import type { Queue, Victim, VictimSearch, Workload } from "./types.ts";
 
 /**
  * Orders Workloads for preemption: those already evicted, then by lower priority, later admission and lower

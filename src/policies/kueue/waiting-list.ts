@@ -5,9 +5,9 @@
  * When a Workload does not fit, Kueue parks all Workloads of the same shape with it. The list therefore keeps
  * one line for each shape and parks whole lines, so a retry costs the same however many Workloads wait.
  */
-import { insertSorted, removeSorted } from "./sorted-list.js";
-import type { Workload } from "./types.js";
-import { compareUids } from "./victims.js";
+import { insertSorted, removeSorted } from "./sorted-list.ts";
+import type { Workload } from "./types.ts";
+import { compareUids } from "./victims.ts";
 
 /** The Workloads of one shape. The first in queue order is the last element, so it is cheap to remove. */
 type Line = Workload[];

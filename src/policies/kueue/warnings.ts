@@ -1,6 +1,6 @@
-import { hasKueue, LABEL_QUEUE_NAME } from "../../kube/api/kueue.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { KueueJobs } from "./jobs.js";
+import { hasKueue, LABEL_QUEUE_NAME } from "../../kube/api/kueue.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { KueueJobs } from "./jobs.ts";
 
 /** Returns a warning for each sign that Kueue's objects are incomplete, or that quota is not counted. */
 export function incompleteKueueWarnings(objects: readonly KubernetesObject[]): string[] {

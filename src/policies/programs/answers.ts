@@ -1,12 +1,12 @@
 /** Reads and checks the lines that a policy program writes. docs/reference/policy-protocol.md describes them. */
-import { closestOf } from "../../base/spelling.js";
-import { isMapping } from "../../base/units/plain-data.js";
-import type { PolicyJob } from "../framework/jobs.js";
-import type { PolicyDefinition } from "../policy.js";
-import type { ArgDeclarations } from "../policy-args.js";
-import { backfilling } from "../research/easy-backfill.js";
-import { strictOrder } from "../research/fcfs.js";
-import { excerpt } from "./connection.js";
+import { closestOf } from "../../base/spelling.ts";
+import { isMapping } from "../../base/units/plain-data.ts";
+import type { PolicyJob } from "../framework/jobs.ts";
+import type { PolicyDefinition } from "../policy.ts";
+import type { ArgDeclarations } from "../policy-args.ts";
+import { backfilling } from "../research/easy-backfill.ts";
+import { strictOrder } from "../research/fcfs.ts";
+import { excerpt } from "./connection.ts";
 
 const PROTOCOL = 1;
 

@@ -1,8 +1,8 @@
 /** Describes to a policy program the nodes and jobs that have changed since its last request. */
-import type { PolicyJob } from "../framework/jobs.js";
-import type { PodInfo } from "../framework/pod-info.js";
-import type { NodeInfo, SchedulerView } from "../framework/view.js";
-import type { PolicyContext } from "../policy.js";
+import type { PolicyJob } from "../framework/jobs.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
+import type { NodeInfo, SchedulerView } from "../framework/view.ts";
+import type { PolicyContext } from "../policy.ts";
 
 type JobState = "waiting" | "running" | "ended" | "withdrawn";
 

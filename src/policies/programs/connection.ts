@@ -9,8 +9,8 @@ import {
   receiveMessageOnPort,
   Worker,
 } from "node:worker_threads";
-import { builtFile } from "../../base/package-files.js";
-import { type Input, type Launch, type Output, PID_CHANNEL, type Program } from "./pipe-messages.js";
+import { builtFile } from "../../base/package-files.ts";
+import { type Input, type Launch, type Output, PID_CHANNEL, type Program } from "./pipe-messages.ts";
 
 /** The time limit is counted in steps, so that a suspended computer does not exceed it. */
 const STEP_MS = 100;

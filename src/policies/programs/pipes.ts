@@ -4,7 +4,7 @@
  */
 import { spawn } from "node:child_process";
 import { BroadcastChannel, parentPort } from "node:worker_threads";
-import { type Input, type Launch, type Output, PID_CHANNEL } from "./pipe-messages.js";
+import { type Input, type Launch, type Output, PID_CHANNEL } from "./pipe-messages.ts";
 
 /** The time that a program has to end by itself. */
 const GRACE_MS = 1_000;

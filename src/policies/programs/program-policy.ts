@@ -3,14 +3,14 @@
  * job or node at a time, so the first call of a decision asks the program, and the others read its answer.
  */
 import { basename, dirname, resolve } from "node:path";
-import { present } from "../../base/assert.js";
-import { PolicyRunError } from "../../base/policy-run-error.js";
-import { formatDuration } from "../../base/units/time.js";
-import type { PolicyJob } from "../framework/jobs.js";
-import type { PluginFactory } from "../framework/plugin.js";
-import type { PodInfo } from "../framework/pod-info.js";
-import type { SchedulerView } from "../framework/view.js";
-import { definePolicy, type PolicyContext, type PolicyRules } from "../policy.js";
+import { present } from "../../base/assert.ts";
+import { PolicyRunError } from "../../base/policy-run-error.ts";
+import { formatDuration } from "../../base/units/time.ts";
+import type { PolicyJob } from "../framework/jobs.ts";
+import type { PluginFactory } from "../framework/plugin.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
+import type { SchedulerView } from "../framework/view.ts";
+import { definePolicy, type PolicyContext, type PolicyRules } from "../policy.ts";
 import {
   checkFields,
   DECISIONS,
@@ -25,11 +25,11 @@ import {
   readJobs,
   readObject,
   readPlacements,
-} from "./answers.js";
-import { Changes } from "./changes.js";
-import { Connection } from "./connection.js";
-import type { Program } from "./pipe-messages.js";
-import { DEFAULT_TIMEOUT_SECONDS, Session, stopSessionsOf } from "./session.js";
+} from "./answers.ts";
+import { Changes } from "./changes.ts";
+import { Connection } from "./connection.ts";
+import type { Program } from "./pipe-messages.ts";
+import { DEFAULT_TIMEOUT_SECONDS, Session, stopSessionsOf } from "./session.ts";
 
 /** Sends a request with the changes in `view`, and returns what `read` makes of the answer. */
 type Ask = <Result>(

@@ -3,8 +3,8 @@
  * an old leader or of a copy of a cluster, so only the processes that were used last keep running. If a stopped one
  * is needed again, a new process receives the same requests, which restores the state of a deterministic program.
  */
-import { Connection } from "./connection.js";
-import type { Program } from "./pipe-messages.js";
+import { Connection } from "./connection.ts";
+import type { Program } from "./pipe-messages.ts";
 
 /** It applies separately to the sessions that can be restored and to those that cannot. */
 const RUNNING_MAX = 8;

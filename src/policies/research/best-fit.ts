@@ -1,6 +1,6 @@
-import { freeFractionsAfter } from "../fast/batch-view-helpers.js";
-import { freeFractionAfter } from "../view-helpers.js";
-import { defineResearchPolicy } from "./define.js";
+import { freeFractionsAfter } from "../fast/batch-view-helpers.ts";
+import { freeFractionAfter } from "../view-helpers.ts";
+import { defineResearchPolicy } from "./define.ts";
 
 /**
  * Best fit prefers the node that would have the least free capacity left, measured as the mean free fraction

@@ -1,8 +1,8 @@
-import { present } from "../../base/assert.js";
-import { resolvable, unresolvable } from "../framework/decision.js";
-import { observePods } from "../framework/observe-pods.js";
-import type { PluginFactory, QueuedPod } from "../framework/plugin.js";
-import type { PodGroupInfo, PodInfo } from "../framework/pod-info.js";
+import { present } from "../../base/assert.ts";
+import { resolvable, unresolvable } from "../framework/decision.ts";
+import { observePods } from "../framework/observe-pods.ts";
+import type { PluginFactory, QueuedPod } from "../framework/plugin.ts";
+import type { PodGroupInfo, PodInfo } from "../framework/pod-info.ts";
 
 /**
  * If at most this fraction of a PodGroup's `minMember` still needs a node, one unschedulable pod does not

@@ -3,15 +3,15 @@
  * nodes at once.
  */
 
-import type { ClusterGroups } from "../fast/cluster-groups.js";
-import type { FeasibleNodes } from "../fast/feasible-nodes.js";
-import type { GroupedRule } from "../fast/grouped-rule.js";
-import type { SchedulerCache } from "../framework/cache.js";
-import { normalize } from "../framework/normalize.js";
-import type { Plugin, PluginFactory } from "../framework/plugin.js";
-import type { PodInfo } from "../framework/pod-info.js";
-import { definePolicy, type PolicyContext, type PolicyDefinition, type PolicyRules } from "../policy.js";
-import type { ArgDeclarations } from "../policy-args.js";
+import type { ClusterGroups } from "../fast/cluster-groups.ts";
+import type { FeasibleNodes } from "../fast/feasible-nodes.ts";
+import type { GroupedRule } from "../fast/grouped-rule.ts";
+import type { SchedulerCache } from "../framework/cache.ts";
+import { normalize } from "../framework/normalize.ts";
+import type { Plugin, PluginFactory } from "../framework/plugin.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
+import { definePolicy, type PolicyContext, type PolicyDefinition, type PolicyRules } from "../policy.ts";
+import type { ArgDeclarations } from "../policy-args.ts";
 
 export interface ResearchRules extends PolicyRules {
   /** Writes the result of `score` for `nodes[i]` into `scores[i]`. */

@@ -1,7 +1,7 @@
-import type { PolicyJob } from "../framework/jobs.js";
-import type { SchedulerView } from "../framework/view.js";
-import { oncePerPass } from "../job-helpers.js";
-import { definePolicy } from "../policy.js";
+import type { PolicyJob } from "../framework/jobs.ts";
+import type { SchedulerView } from "../framework/view.ts";
+import { oncePerPass } from "../job-helpers.ts";
+import { definePolicy } from "../policy.ts";
 
 /**
  * Dominant resource fairness (Ghodsi et al., NSDI 2011). A user's dominant share is the largest fraction of any

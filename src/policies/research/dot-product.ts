@@ -1,6 +1,6 @@
-import { demandTimesFreeOn } from "../fast/batch-view-helpers.js";
-import { demandTimesFree } from "../view-helpers.js";
-import { defineResearchPolicy } from "./define.js";
+import { demandTimesFreeOn } from "../fast/batch-view-helpers.ts";
+import { demandTimesFree } from "../view-helpers.ts";
+import { defineResearchPolicy } from "./define.ts";
 
 /**
  * Prefers the node with the smallest dot product of the pod's requests and the node's free capacity, both as

@@ -1,8 +1,8 @@
-import type { PolicyJob } from "../framework/jobs.js";
-import { CPU } from "../framework/resource-ids.js";
-import type { SchedulerView } from "../framework/view.js";
-import { type Reservation, requestedTime, reservationsAhead, sparePods } from "../job-helpers.js";
-import { definePolicy, type PolicyContext, type PolicyRules } from "../policy.js";
+import type { PolicyJob } from "../framework/jobs.ts";
+import { CPU } from "../framework/resource-ids.ts";
+import type { SchedulerView } from "../framework/view.ts";
+import { type Reservation, requestedTime, reservationsAhead, sparePods } from "../job-helpers.ts";
+import { definePolicy, type PolicyContext, type PolicyRules } from "../policy.ts";
 
 /** EASY backfilling (Lifka, JSSPP 1995; Mu'alem and Feitelson, IEEE TPDS 12, 2001), in order of submission. */
 export const easyBackfill = definePolicy({

@@ -1,5 +1,5 @@
-import { reservationsAhead } from "../job-helpers.js";
-import { definePolicy, type PolicyContext, type PolicyRules } from "../policy.js";
+import { reservationsAhead } from "../job-helpers.ts";
+import { definePolicy, type PolicyContext, type PolicyRules } from "../policy.ts";
 
 export const fcfs = definePolicy({
   name: "Fcfs",

@@ -1,5 +1,5 @@
-import { keepOnlyBest } from "../framework/normalize.js";
-import { defineResearchPolicy } from "./define.js";
+import { keepOnlyBest } from "../framework/normalize.ts";
+import { defineResearchPolicy } from "./define.ts";
 
 /** First fit selects the first feasible node in the scheduler's node order. */
 export const firstFit = defineResearchPolicy({

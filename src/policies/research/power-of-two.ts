@@ -1,6 +1,6 @@
-import { podNumber } from "../framework/pod-number.js";
-import { freeFractionAfter } from "../view-helpers.js";
-import { defineResearchPolicy } from "./define.js";
+import { podNumber } from "../framework/pod-number.ts";
+import { freeFractionAfter } from "../view-helpers.ts";
+import { defineResearchPolicy } from "./define.ts";
 
 /**
  * Power of two choices samples two feasible nodes and selects the emptier one (Mitzenmacher, IEEE TPDS 12,

@@ -1,5 +1,5 @@
-import { podNumber } from "../framework/pod-number.js";
-import { defineResearchPolicy } from "./define.js";
+import { podNumber } from "../framework/pod-number.ts";
+import { defineResearchPolicy } from "./define.ts";
 
 /**
  * Selects a feasible node uniformly at random. The random number is determined by the pod, so scoring it

@@ -1,5 +1,5 @@
-import { keepOnlyBest } from "../framework/normalize.js";
-import { defineResearchPolicy } from "./define.js";
+import { keepOnlyBest } from "../framework/normalize.ts";
+import { defineResearchPolicy } from "./define.ts";
 
 /**
  * Round robin selects the next feasible node in the scheduler's node order after the one that it used last.

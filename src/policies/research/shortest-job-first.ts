@@ -1,5 +1,5 @@
-import { definePolicy } from "../policy.js";
-import { strictOrder } from "./fcfs.js";
+import { definePolicy } from "../policy.ts";
+import { strictOrder } from "./fcfs.ts";
 
 export const shortestJobFirst = definePolicy({
   name: "ShortestJobFirst",

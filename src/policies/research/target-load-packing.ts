@@ -1,7 +1,7 @@
-import type { PodInfo } from "../framework/pod-info.js";
-import { CPU } from "../framework/resource-ids.js";
-import type { SchedulerView } from "../framework/view.js";
-import { defineResearchPolicy } from "./define.js";
+import type { PodInfo } from "../framework/pod-info.ts";
+import { CPU } from "../framework/resource-ids.ts";
+import type { SchedulerView } from "../framework/view.ts";
+import { defineResearchPolicy } from "./define.ts";
 
 /** The default of TargetLoadPackingArgs.targetUtilization, in percent. */
 const TARGET = 40;

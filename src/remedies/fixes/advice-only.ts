@@ -1,7 +1,7 @@
 /** Says why a recommended remedy was not simulated, so that `--try-fixes` never skips one silently. */
-import { present } from "../../base/assert.js";
-import type { FixName, Need } from "../list/remedy.js";
-import { fixOf } from "./fix.js";
+import { present } from "../../base/assert.ts";
+import type { FixName, Need } from "../list/remedy.ts";
+import { fixOf } from "./fix.ts";
 
 /** A placeholder for a remedy that has no fix. It passes the reason to the report like any other obstacle. */
 export const ADVICE_ONLY = fixOf(({ advice, notSimulatedBecause }) => ({

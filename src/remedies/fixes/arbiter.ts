@@ -1,10 +1,10 @@
 /** Replaces an arbiter that has a workload of its own. It cannot confirm writes, so they stop when a member is lost. */
-import { applicationOf } from "../manifests/replication.js";
-import type { FixTarget } from "../manifests/targets.js";
-import { ifChanged, setMembers } from "../workloads/remedy.js";
-import { minimumOf, scaleTo } from "../workloads/scaling.js";
-import type { Alternative, Proposal } from "./fix.js";
-import { ofWorkload } from "./workloads.js";
+import { applicationOf } from "../manifests/replication.ts";
+import type { FixTarget } from "../manifests/targets.ts";
+import { ifChanged, setMembers } from "../workloads/remedy.ts";
+import { minimumOf, scaleTo } from "../workloads/scaling.ts";
+import type { Alternative, Proposal } from "./fix.ts";
+import { ofWorkload } from "./workloads.ts";
 
 const moreMembers = ofWorkload((target) => {
   const arbiter = arbiterOf(target);

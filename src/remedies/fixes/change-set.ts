@@ -1,14 +1,14 @@
 /** The user's files with a sequence of changes. A change is kept as its proposal, so that an earlier one can be dropped. */
 
-import { assert, present } from "../../base/assert.js";
-import { isMapping } from "../../base/units/plain-data.js";
-import { listText } from "../../base/words.js";
-import { distinctQuestions, mayWrite, type Question, questionText } from "../safety.js";
-import type { EditedFiles } from "./files.js";
-import type { Alternative, Change, DiagnosedNeed } from "./fix.js";
-import { changedQuestion } from "./question.js";
-import { type Revision, type Revisions, revisedChange, revisionKey } from "./revisions.js";
-import { FIXES } from "./table.js";
+import { assert, present } from "../../base/assert.ts";
+import { isMapping } from "../../base/units/plain-data.ts";
+import { listText } from "../../base/words.ts";
+import { distinctQuestions, mayWrite, type Question, questionText } from "../safety.ts";
+import type { EditedFiles } from "./files.ts";
+import type { Alternative, Change, DiagnosedNeed } from "./fix.ts";
+import { changedQuestion } from "./question.ts";
+import { type Revision, type Revisions, revisedChange, revisionKey } from "./revisions.ts";
+import { FIXES } from "./table.ts";
 
 /** One step of a search: an alternative of a fix, chosen for a need. Each of its proposals gives a {@link Change} of the files. */
 export interface Move {

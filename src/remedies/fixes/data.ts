@@ -1,23 +1,23 @@
 /** Fixes for what `spec.data` states: copies, standby clusters and backups. */
 
-import { boundedBy } from "../../base/objective-subjects.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { HOUR, MINUTE, type Micros } from "../../base/units/time.js";
-import { nameText } from "../../base/words.js";
-import { backupGapUs } from "../../cluster/applications/rules/clean-copies.js";
-import type { ApplicationModel, BackupModel } from "../../cluster/applications/rules/model.js";
-import { storeOf, storeRulesOf } from "../../cluster/applications/rules/places.js";
-import { mean } from "../../engine/variates.js";
-import type { YamlPath } from "../../kube/read/yaml-document.js";
-import { durationUs, fullReference } from "../../scenario/scalars.js";
-import { itemsAt, type Obstacle } from "../workloads/remedy.js";
-import type { EditedFiles } from "./files.js";
-import { fixOf, type Proposal, type Situation } from "./fix.js";
-import { scenarioOnlyStep } from "./manual-steps.js";
-import { changeTo, sparedCentres } from "./store.js";
-import { ARCHIVE_INTERVALS_US } from "./stores/clean-copies.js";
-import { backupField, pathOfCopy, settingChange } from "./stores/copy-settings.js";
-import { canReplayLog, type DamagedStore, damageIn, LIMIT_FRACTION_MAX } from "./stores/damage.js";
+import { boundedBy } from "../../base/objective-subjects.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { HOUR, MINUTE, type Micros } from "../../base/units/time.ts";
+import { nameText } from "../../base/words.ts";
+import { backupGapUs } from "../../cluster/applications/rules/clean-copies.ts";
+import type { ApplicationModel, BackupModel } from "../../cluster/applications/rules/model.ts";
+import { storeOf, storeRulesOf } from "../../cluster/applications/rules/places.ts";
+import { mean } from "../../engine/variates.ts";
+import type { YamlPath } from "../../kube/read/yaml-document.ts";
+import { durationUs, fullReference } from "../../scenario/scalars.ts";
+import { itemsAt, type Obstacle } from "../workloads/remedy.ts";
+import type { EditedFiles } from "./files.ts";
+import { fixOf, type Proposal, type Situation } from "./fix.ts";
+import { scenarioOnlyStep } from "./manual-steps.ts";
+import { changeTo, sparedCentres } from "./store.ts";
+import { ARCHIVE_INTERVALS_US } from "./stores/clean-copies.ts";
+import { backupField, pathOfCopy, settingChange } from "./stores/copy-settings.ts";
+import { canReplayLog, type DamagedStore, damageIn, LIMIT_FRACTION_MAX } from "./stores/damage.ts";
 
 /** The last is the usual `archive_timeout` of continuous archiving. */
 const BACKUP_INTERVALS_US = [

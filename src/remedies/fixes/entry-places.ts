@@ -1,14 +1,14 @@
 /** Remedies for entry points that cannot reach a working location, and for the address of the API. */
 
-import { valueAt } from "../../base/units/plain-data.js";
-import { listText } from "../../base/words.js";
-import type { EntryPointModel } from "../../cluster/entry-points/rules/model.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import { lostCentresOf } from "../../cluster/model/requirements.js";
-import { NLB_CROSS_ZONE } from "../../scenario/cloud-products.js";
-import { annotate, annotationsOf, cloudFront, statedEntry } from "./entry-settings.js";
-import { changeOf, fixOf, type Situation } from "./fix.js";
-import { scenarioOnlyStep, withManualSteps } from "./manual-steps.js";
+import { valueAt } from "../../base/units/plain-data.ts";
+import { listText } from "../../base/words.ts";
+import type { EntryPointModel } from "../../cluster/entry-points/rules/model.ts";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import { lostCentresOf } from "../../cluster/model/requirements.ts";
+import { NLB_CROSS_ZONE } from "../../scenario/cloud-products.ts";
+import { annotate, annotationsOf, cloudFront, statedEntry } from "./entry-settings.ts";
+import { changeOf, fixOf, type Situation } from "./fix.ts";
+import { scenarioOnlyStep, withManualSteps } from "./manual-steps.ts";
 
 const CROSS_ZONE_ATTRIBUTE = /(load_balancing\.cross_zone\.enabled\s*=\s*)\w+/;
 

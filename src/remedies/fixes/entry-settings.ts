@@ -1,16 +1,16 @@
 /** Finds the settings of an entry point where the user would edit them: in the manifests, or else in the scenario. */
-import { parseSubject } from "../../base/metrics/subject.js";
-import { valueAt } from "../../base/units/plain-data.js";
-import type { CloudLoadBalancerModel } from "../../cluster/entry-points/rules/model.js";
-import type { YamlPath } from "../../kube/read/yaml-document.js";
-import { exposures } from "../../kube/rules/exposure.js";
-import { productOf } from "../../scenario/cloud-load-balancer.js";
-import type { CloudProduct } from "../../scenario/cloud-products.js";
-import type { EntryPointInput } from "../../scenario/schema/entry-points.js";
-import type { Edit, WrittenObject } from "../manifests/edits.js";
-import { itemsAt, setMembers } from "../workloads/remedy.js";
-import type { EditedFiles } from "./files.js";
-import type { Situation } from "./fix.js";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { valueAt } from "../../base/units/plain-data.ts";
+import type { CloudLoadBalancerModel } from "../../cluster/entry-points/rules/model.ts";
+import type { YamlPath } from "../../kube/read/yaml-document.ts";
+import { exposures } from "../../kube/rules/exposure.ts";
+import { productOf } from "../../scenario/cloud-load-balancer.ts";
+import type { CloudProduct } from "../../scenario/cloud-products.ts";
+import type { EntryPointInput } from "../../scenario/schema/entry-points.ts";
+import type { Edit, WrittenObject } from "../manifests/edits.ts";
+import { itemsAt, setMembers } from "../workloads/remedy.ts";
+import type { EditedFiles } from "./files.ts";
+import type { Situation } from "./fix.ts";
 
 /** The load balancer in front of one Service. */
 export interface CloudFront {

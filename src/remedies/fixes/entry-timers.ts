@@ -1,27 +1,27 @@
 /** Remedies that make the entry points move users sooner. Each is a ladder, from the mildest value to the shortest usual one. */
-import { durationText } from "../../base/units/duration-text.js";
-import { valueAt } from "../../base/units/plain-data.js";
-import { formatDuration, type Micros, SECOND } from "../../base/units/time.js";
-import { hasOnlyShortShifts } from "../../cluster/entry-points/dns-shifts.js";
+import { durationText } from "../../base/units/duration-text.ts";
+import { valueAt } from "../../base/units/plain-data.ts";
+import { formatDuration, type Micros, SECOND } from "../../base/units/time.ts";
+import { hasOnlyShortShifts } from "../../cluster/entry-points/dns-shifts.ts";
 import type {
   CloudLoadBalancerModel,
   DnsEntryPointModel,
   EntryPointModel,
   HealthCheck,
-} from "../../cluster/entry-points/rules/model.js";
-import type { Model } from "../../cluster/model/model.js";
-import { usesEntryFailover } from "../../cluster/model/network.js";
-import { mean } from "../../engine/variates.js";
-import type { CloudProvider } from "../../kube/api/cloud-providers.js";
-import { ENTRY_POINT_DEFAULTS, NETWORK_DEFAULTS } from "../../scenario/defaults.js";
-import { EXTERNAL_DNS_PREFIXES } from "../../scenario/evidence/external-dns.js";
-import { timerUs } from "../../scenario/evidence/manifests.js";
-import { durationUs, variateUs } from "../../scenario/scalars.js";
-import { type Edit, keyOfManifest } from "../manifests/edits.js";
-import { itemsAt, setMembers } from "../workloads/remedy.js";
-import { annotate, annotationsOf, cloudFront, statedEntry, writtenObjects } from "./entry-settings.js";
-import type { EditedFiles } from "./files.js";
-import { type Change, fixOf, type Proposal, type Situation } from "./fix.js";
+} from "../../cluster/entry-points/rules/model.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { usesEntryFailover } from "../../cluster/model/network.ts";
+import { mean } from "../../engine/variates.ts";
+import type { CloudProvider } from "../../kube/api/cloud-providers.ts";
+import { ENTRY_POINT_DEFAULTS, NETWORK_DEFAULTS } from "../../scenario/defaults.ts";
+import { EXTERNAL_DNS_PREFIXES } from "../../scenario/evidence/external-dns.ts";
+import { timerUs } from "../../scenario/evidence/manifests.ts";
+import { durationUs, variateUs } from "../../scenario/scalars.ts";
+import { type Edit, keyOfManifest } from "../manifests/edits.ts";
+import { itemsAt, setMembers } from "../workloads/remedy.ts";
+import { annotate, annotationsOf, cloudFront, statedEntry, writtenObjects } from "./entry-settings.ts";
+import type { EditedFiles } from "./files.ts";
+import { type Change, fixOf, type Proposal, type Situation } from "./fix.ts";
 
 type Check = Partial<Record<"every" | "timeout" | "failures", number>>;
 

@@ -1,15 +1,15 @@
 /** Places the etcd members so that more of the scenario's failures leave a quorum. The simulation then tests the choice. */
 
-import { hasTrait } from "../../base/failures/failure-kinds.js";
-import { listText } from "../../base/words.js";
-import { majorityOf } from "../../cluster/applications/rules/quorum.js";
-import { type ClusterModel, clustersOf } from "../../cluster/model/clusters.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import type { Model } from "../../cluster/model/model.js";
-import { hasRoute } from "../../topology/routing.js";
-import { changeOf, fixOf, type Proposal, type Situation } from "./fix.js";
-import { scenarioOnlyStep, withManualSteps } from "./manual-steps.js";
-import { centresOf } from "./nodes.js";
+import { hasTrait } from "../../base/failures/failure-kinds.ts";
+import { listText } from "../../base/words.ts";
+import { majorityOf } from "../../cluster/applications/rules/quorum.ts";
+import { type ClusterModel, clustersOf } from "../../cluster/model/clusters.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { hasRoute } from "../../topology/routing.ts";
+import { changeOf, fixOf, type Proposal, type Situation } from "./fix.ts";
+import { scenarioOnlyStep, withManualSteps } from "./manual-steps.ts";
+import { centresOf } from "./nodes.ts";
 
 /** etcd's FAQ advises against more members. */
 const MEMBERS_MAX = 7;

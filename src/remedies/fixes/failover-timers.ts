@@ -1,15 +1,15 @@
 /** The fixes that make the members of a store notice a lost primary sooner. */
-import { durationText } from "../../base/units/duration-text.js";
-import { formatDuration, MILLISECOND, SECOND } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
-import type { ApplicationModel } from "../../cluster/applications/rules/model.js";
-import { mean } from "../../engine/variates.js";
-import { durationUs } from "../../scenario/scalars.js";
-import { type Obstacle, setMembers } from "../workloads/remedy.js";
-import { fixOf, type Proposal } from "./fix.js";
-import { CLOUDNATIVEPG } from "./replication.js";
-import { patroniEdits, patroniSteps, rewritten, values } from "./setting-text.js";
-import { ofStore, resourceOf, type Store, type StoreChange, storeIn } from "./store.js";
+import { durationText } from "../../base/units/duration-text.ts";
+import { formatDuration, MILLISECOND, SECOND } from "../../base/units/time.ts";
+import type { Variate } from "../../base/units/variate.ts";
+import type { ApplicationModel } from "../../cluster/applications/rules/model.ts";
+import { mean } from "../../engine/variates.ts";
+import { durationUs } from "../../scenario/scalars.ts";
+import { type Obstacle, setMembers } from "../workloads/remedy.ts";
+import { fixOf, type Proposal } from "./fix.ts";
+import { CLOUDNATIVEPG } from "./replication.ts";
+import { patroniEdits, patroniSteps, rewritten, values } from "./setting-text.ts";
+import { ofStore, resourceOf, type Store, type StoreChange, storeIn } from "./store.ts";
 
 /** Patroni's smallest `ttl` is two thirds of its default. `leastFactor` has the products that can allow less than that. */
 const DETECTION_FACTOR = 2 / 3;

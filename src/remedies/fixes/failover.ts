@@ -1,13 +1,13 @@
 /** Fixes for how the members of a store start, step down and take over. */
-import { valueAt } from "../../base/units/plain-data.js";
-import { quorumOf } from "../../cluster/applications/rules/model.js";
-import { majorityOf } from "../../cluster/applications/rules/quorum.js";
-import { setMembers } from "../workloads/remedy.js";
-import { fixOf } from "./fix.js";
-import { updateSteps, withManualSteps } from "./manual-steps.js";
-import { CLOUDNATIVEPG } from "./replication.js";
-import { patroniEdits, patroniSteps, rewritten, values, withVariables } from "./setting-text.js";
-import { changeTo, ofStore, resourceOf } from "./store.js";
+import { valueAt } from "../../base/units/plain-data.ts";
+import { quorumOf } from "../../cluster/applications/rules/model.ts";
+import { majorityOf } from "../../cluster/applications/rules/quorum.ts";
+import { setMembers } from "../workloads/remedy.ts";
+import { fixOf } from "./fix.ts";
+import { updateSteps, withManualSteps } from "./manual-steps.ts";
+import { CLOUDNATIVEPG } from "./replication.ts";
+import { patroniEdits, patroniSteps, rewritten, values, withVariables } from "./setting-text.ts";
+import { changeTo, ofStore, resourceOf } from "./store.ts";
 
 const MIN_REPLICAS = "min_(?:replicas|slaves)_to_write";
 

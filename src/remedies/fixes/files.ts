@@ -1,40 +1,40 @@
 /** The scenario and its manifests with some edits applied. The edits are those of `seatrial check`, and stay in memory. */
 
-import { present } from "../../base/assert.js";
-import { isDeepEqual, valueAt } from "../../base/units/plain-data.js";
-import { stopOnErrors } from "../../experiments/input/bad-input.js";
+import { present } from "../../base/assert.ts";
+import { isDeepEqual, valueAt } from "../../base/units/plain-data.ts";
+import { stopOnErrors } from "../../experiments/input/bad-input.ts";
 import {
   compileOpened,
   type OpenedScenario,
   type ValidatedScenario,
-} from "../../experiments/input/open-scenario.js";
-import type { ExperimentInputOptions } from "../../experiments/input/options.js";
-import { readManifests } from "../../kube/read/manifests.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { PodConfiguration } from "../../kube/read/pod-configuration.js";
-import { Problems } from "../../kube/read/problems.js";
-import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
-import { compileWithFailures } from "../../outages/compile-failures.js";
-import { pathInData } from "../../scenario/aliases.js";
-import { hasOwnObjects } from "../../scenario/compile/cluster-specs.js";
-import { inlineDocuments, manifestDocuments } from "../../scenario/compile/objects.js";
-import { clusterFacts } from "../../scenario/init/facts.js";
-import { relativePath, shownPath } from "../../scenario/paths.js";
-import { validateScenario } from "../../scenario/scenario.js";
-import { scenarioSchema } from "../../scenario/schema/scenario.js";
-import type { FieldEdit } from "../improvements/types.js";
-import { editsForCopies, weakestCopies } from "../manifests/cluster-copies.js";
-import { shownValue } from "../manifests/credentials.js";
+} from "../../experiments/input/open-scenario.ts";
+import type { ExperimentInputOptions } from "../../experiments/input/options.ts";
+import { readManifests } from "../../kube/read/manifests.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import { PodConfiguration } from "../../kube/read/pod-configuration.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.ts";
+import { compileWithFailures } from "../../outages/compile-failures.ts";
+import { pathInData } from "../../scenario/aliases.ts";
+import { hasOwnObjects } from "../../scenario/compile/cluster-specs.ts";
+import { inlineDocuments, manifestDocuments } from "../../scenario/compile/objects.ts";
+import { clusterFacts } from "../../scenario/init/facts.ts";
+import { relativePath, shownPath } from "../../scenario/paths.ts";
+import { validateScenario } from "../../scenario/scenario.ts";
+import { scenarioSchema } from "../../scenario/schema/scenario.ts";
+import type { FieldEdit } from "../improvements/types.ts";
+import { editsForCopies, weakestCopies } from "../manifests/cluster-copies.ts";
+import { shownValue } from "../manifests/credentials.ts";
 import {
   applyEdits,
   type Edit,
   type ObjectChange,
   type WrittenObject,
   WrittenObjects,
-} from "../manifests/edits.js";
-import { Manifests } from "../manifests/targets.js";
-import { setMembers } from "../workloads/remedy.js";
-import { type Rename, renamesIn } from "./renames.js";
+} from "../manifests/edits.ts";
+import { Manifests } from "../manifests/targets.ts";
+import { setMembers } from "../workloads/remedy.ts";
+import { type Rename, renamesIn } from "./renames.ts";
 
 type Opened = OpenedScenario<ExperimentInputOptions>;
 type CompiledFiles = Pick<ValidatedScenario, "compiled" | "objectives">;

@@ -1,14 +1,14 @@
 /** A fix is the part of a remedy that can be simulated: pure functions from the files and a diagnosis to edits that might help. */
 
-import type { CompactRun } from "../../base/metrics/replication.js";
-import type { Operation } from "../../base/operations.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { Need } from "../list/remedy.js";
-import type { Edit } from "../manifests/edits.js";
-import type { Question } from "../safety.js";
-import type { Obstacle } from "../workloads/remedy.js";
-import type { EditedFiles } from "./files.js";
+import type { CompactRun } from "../../base/metrics/replication.ts";
+import type { Operation } from "../../base/operations.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { Need } from "../list/remedy.ts";
+import type { Edit } from "../manifests/edits.ts";
+import type { Question } from "../safety.ts";
+import type { Obstacle } from "../workloads/remedy.ts";
+import type { EditedFiles } from "./files.ts";
 
 export interface Change {
   /** What is changed, such as `shop/web` or `centre c`. The changes of one object are shown as one. */

@@ -1,16 +1,16 @@
 /** Isolation is a part of the question, so no fix may relax it. */
 
-import { present } from "../../base/assert.js";
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import type { IsolationDemand } from "../../cluster/isolation/rules/rules.js";
-import type { Model } from "../../cluster/model/model.js";
-import { Placements } from "../../cluster/results/placement.js";
-import type { PodAffinityTerm } from "../../kube/api/affinity.js";
-import { compileLabelSelector } from "../../kube/api/selectors.js";
-import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { Edit } from "../manifests/edits.js";
-import type { EditedFiles } from "./files.js";
-import type { WorkloadSituation } from "./fix.js";
+import { present } from "../../base/assert.ts";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import type { IsolationDemand } from "../../cluster/isolation/rules/rules.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { Placements } from "../../cluster/results/placement.ts";
+import type { PodAffinityTerm } from "../../kube/api/affinity.ts";
+import { compileLabelSelector } from "../../kube/api/selectors.ts";
+import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { Edit } from "../manifests/edits.ts";
+import type { EditedFiles } from "./files.ts";
+import type { WorkloadSituation } from "./fix.ts";
 
 const ABOUT_PLACES: readonly IsolationDemand["kind"][] = [
   "spread",

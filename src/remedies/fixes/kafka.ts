@@ -1,13 +1,13 @@
 /** Applies the settings with which no partition would have refused writes, to the brokers and to every topic that is replicated alike. */
-import { valueAt } from "../../base/units/plain-data.js";
-import { listText, nameText } from "../../base/words.js";
-import { LABEL_ZONE } from "../../kube/api/well-known.js";
-import type { Edit, WrittenObject } from "../manifests/edits.js";
-import { setMembers } from "../workloads/remedy.js";
-import type { Fix } from "./fix.js";
-import { BEFORE, scenarioOnlyStep } from "./manual-steps.js";
-import { rewritten, values } from "./setting-text.js";
-import { ofStore, resourceOf, type Store } from "./store.js";
+import { valueAt } from "../../base/units/plain-data.ts";
+import { listText, nameText } from "../../base/words.ts";
+import { LABEL_ZONE } from "../../kube/api/well-known.ts";
+import type { Edit, WrittenObject } from "../manifests/edits.ts";
+import { setMembers } from "../workloads/remedy.ts";
+import type { Fix } from "./fix.ts";
+import { BEFORE, scenarioOnlyStep } from "./manual-steps.ts";
+import { rewritten, values } from "./setting-text.ts";
+import { ofStore, resourceOf, type Store } from "./store.ts";
 
 const KAFKA = "Kafka.kafka.strimzi.io";
 const DEFAULT_FACTOR = "default.replication.factor";

@@ -5,12 +5,12 @@
  *
  * The steps of several changes are printed one after the other, so each says whether it comes before or after the apply.
  */
-import { valueAt } from "../../base/units/plain-data.js";
-import { listText } from "../../base/words.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { changesPods, type Edit } from "../manifests/edits.js";
-import type { EditedFiles } from "./files.js";
-import type { Change } from "./fix.js";
+import { valueAt } from "../../base/units/plain-data.ts";
+import { listText } from "../../base/words.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import { changesPods, type Edit } from "../manifests/edits.ts";
+import type { EditedFiles } from "./files.ts";
+import type { Change } from "./fix.ts";
 
 export const BEFORE = "Before you apply the files,";
 export const AFTER = "After you apply the files,";

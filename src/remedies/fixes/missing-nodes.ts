@@ -2,19 +2,19 @@
  * Estimates which nodes a cluster lacks after a failure. It packs the Pending pods onto new nodes of the pools that
  * survive, and takes each node from the smallest of them, so that equal centres stay balanced. The search corrects the number.
  */
-import { isPending } from "../../base/metrics/bad-states.js";
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { sumOf } from "../../base/units/lists.js";
-import { nodesOf } from "../../cluster/failures/failure-targets.js";
-import { type ClusterModel, clustersOf } from "../../cluster/model/clusters.js";
-import { lostCentresOf, requiredCapacity } from "../../cluster/model/requirements.js";
-import { type ConstrainedPod, Placements } from "../../cluster/results/placement.js";
-import { compileLabelSelector } from "../../kube/api/selectors.js";
-import { isScalable, isWorkload, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { bindingOf } from "../../outages/diagnosis/binding.js";
-import { amountOf, podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
-import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE, type TopologyNode } from "../../topology/topology.js";
-import { failuresBehind, type Situation } from "./fix.js";
+import { isPending } from "../../base/metrics/bad-states.ts";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import { nodesOf } from "../../cluster/failures/failure-targets.ts";
+import { type ClusterModel, clustersOf } from "../../cluster/model/clusters.ts";
+import { lostCentresOf, requiredCapacity } from "../../cluster/model/requirements.ts";
+import { type ConstrainedPod, Placements } from "../../cluster/results/placement.ts";
+import { compileLabelSelector } from "../../kube/api/selectors.ts";
+import { isScalable, isWorkload, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { bindingOf } from "../../outages/diagnosis/binding.ts";
+import { amountOf, podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.ts";
+import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE, type TopologyNode } from "../../topology/topology.ts";
+import { failuresBehind, type Situation } from "./fix.ts";
 
 /** A node pool in one centre, which may lack it so far. */
 export interface Pool {

@@ -1,14 +1,14 @@
 /** More nodes in the pools of `spec.topology`. Each unit is one node, and its subject is `nodepool/CENTRE/POOL`. */
-import { formatSubject, parseSubject } from "../../base/metrics/subject.js";
-import { counted } from "../../base/text-table.js";
-import { placeText, termFor } from "../../base/topology-terms.js";
-import type { YamlPath } from "../../kube/read/yaml-document.js";
-import type { NodePoolInput } from "../../scenario/schema/topology.js";
-import { itemsAt } from "../workloads/remedy.js";
-import type { EditedFiles } from "./files.js";
-import { type Fix, fixOf, type Proposal, type Situation } from "./fix.js";
-import { BEFORE, scenarioOnlyStep } from "./manual-steps.js";
-import { missingNodes, type Pool } from "./missing-nodes.js";
+import { formatSubject, parseSubject } from "../../base/metrics/subject.ts";
+import { counted } from "../../base/text-table.ts";
+import { placeText, termFor } from "../../base/topology-terms.ts";
+import type { YamlPath } from "../../kube/read/yaml-document.ts";
+import type { NodePoolInput } from "../../scenario/schema/topology.ts";
+import { itemsAt } from "../workloads/remedy.ts";
+import type { EditedFiles } from "./files.ts";
+import { type Fix, fixOf, type Proposal, type Situation } from "./fix.ts";
+import { BEFORE, scenarioOnlyStep } from "./manual-steps.ts";
+import { missingNodes, type Pool } from "./missing-nodes.ts";
 
 /** A higher limit of an autoscaler costs nothing until the failure, so it comes before nodes that always run. */
 export const MORE_NODES: Fix = {

@@ -3,14 +3,14 @@
  * changes only a score, so every required rule holds as before.
  */
 
-import { listAt, mappingAt } from "../../base/units/plain-data.js";
-import { DEFAULT_SCHEDULER_NAME } from "../../policies/profiles.js";
-import { EMPTY_CONFIGURATION } from "../../scenario/schema/scheduler.js";
-import { configurationFile } from "../../scenario/tuning-settings.js";
-import { questionFor } from "../safety.js";
-import { itemsAt } from "../workloads/remedy.js";
-import { fixOf } from "./fix.js";
-import { scenarioOnlyStep } from "./manual-steps.js";
+import { listAt, mappingAt } from "../../base/units/plain-data.ts";
+import { DEFAULT_SCHEDULER_NAME } from "../../policies/profiles.ts";
+import { EMPTY_CONFIGURATION } from "../../scenario/schema/scheduler.ts";
+import { configurationFile } from "../../scenario/tuning-settings.ts";
+import { questionFor } from "../safety.ts";
+import { itemsAt } from "../workloads/remedy.ts";
+import { fixOf } from "./fix.ts";
+import { scenarioOnlyStep } from "./manual-steps.ts";
 
 const [PLUGIN, STRATEGY] = ["NodeResourcesFit", "MostAllocated"];
 const SCHEDULER = ["controlPlane", "scheduler"];

@@ -6,13 +6,13 @@
  * - A store waits for the steps that prepare the cluster, unless those only restore etcd and it needs no Kubernetes API.
  * - The first other step after the stores, such as a shift of traffic or the way back, waits for all teams.
  */
-import { parseSubject } from "../../base/metrics/subject.js";
-import { listText } from "../../base/words.js";
-import type { Model } from "../../cluster/model/model.js";
-import { fullReference } from "../../scenario/scalars.js";
-import type { ActorInput, StepInput } from "../../scenario/schema/actors.js";
-import { changeOf, fixOf } from "./fix.js";
-import { scenarioOnlyStep, withManualSteps } from "./manual-steps.js";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { listText } from "../../base/words.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { fullReference } from "../../scenario/scalars.ts";
+import type { ActorInput, StepInput } from "../../scenario/schema/actors.ts";
+import { changeOf, fixOf } from "./fix.ts";
+import { scenarioOnlyStep, withManualSteps } from "./manual-steps.ts";
 
 /** The subject is the name of a runbook. */
 export const PARALLEL_STEPS = fixOf(({ files, model, subject }) => {

@@ -1,9 +1,9 @@
 /** Remedies for requests that cannot cross a network partition. */
-import { parseSubject } from "../../base/metrics/subject.js";
-import { valueAt } from "../../base/units/plain-data.js";
-import { ROUTING_DEFAULTS } from "../../scenario/defaults.js";
-import { itemsAt } from "../workloads/remedy.js";
-import { fixOf } from "./fix.js";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { valueAt } from "../../base/units/plain-data.ts";
+import { ROUTING_DEFAULTS } from "../../scenario/defaults.ts";
+import { itemsAt } from "../workloads/remedy.ts";
+import { fixOf } from "./fix.ts";
 
 export const REROUTING = fixOf(({ files, model: { topology, provider } }) => {
   if (provider !== undefined) return { obstacle: "The provider routes the network between its zones." };

@@ -1,15 +1,15 @@
 /** Fixes for the entries of `spec.external` and `spec.storage`, whose members no manifest shows. */
-import { parseSubject, withNamespace } from "../../base/metrics/subject.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { valueAt } from "../../base/units/plain-data.js";
-import { nameText } from "../../base/words.js";
-import type { YamlPath } from "../../kube/read/yaml-document.js";
-import { APPLICATION_DEFAULTS } from "../../scenario/defaults.js";
-import { EXTERNAL_PRESETS, offersStandby, standbyLimit } from "../../scenario/external/presets.js";
-import { durationUs } from "../../scenario/scalars.js";
-import type { ExternalInput } from "../../scenario/schema/external.js";
-import { type Change, fixOf, type Proposal, type Situation } from "./fix.js";
-import { changeTo, sparedCentres } from "./store.js";
+import { parseSubject, withNamespace } from "../../base/metrics/subject.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { valueAt } from "../../base/units/plain-data.ts";
+import { nameText } from "../../base/words.ts";
+import type { YamlPath } from "../../kube/read/yaml-document.ts";
+import { APPLICATION_DEFAULTS } from "../../scenario/defaults.ts";
+import { EXTERNAL_PRESETS, offersStandby, standbyLimit } from "../../scenario/external/presets.ts";
+import { durationUs } from "../../scenario/scalars.ts";
+import type { ExternalInput } from "../../scenario/schema/external.ts";
+import { type Change, fixOf, type Proposal, type Situation } from "./fix.ts";
+import { changeTo, sparedCentres } from "./store.ts";
 
 /** The smallest maxLifetime that HikariCP allows, according to its README. */
 const LIFETIME_MIN = "30s";

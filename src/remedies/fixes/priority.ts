@@ -1,17 +1,17 @@
 /** A priority with which the pods that an objective needs take the place of those that none needs. */
-import { present } from "../../base/assert.js";
-import { namePattern } from "../../base/name-pattern.js";
-import { type Workload, workloadsOf } from "../../cluster/isolation/rules/workloads.js";
-import type { Model } from "../../cluster/model/model.js";
-import { workloadsBehind } from "../../cluster/model/request-rates.js";
-import { Placements } from "../../cluster/results/placement.js";
-import { isScalable, isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.js";
-import { podRequestsOf } from "../../policies/framework/pod-requests.js";
-import { higherPriority } from "../workloads/pods.js";
-import { aboveItsClass, atLeastClass, classOf } from "../workloads/priorities.js";
-import { type Remedy, setMembers } from "../workloads/remedy.js";
-import { fixOf, type Situation } from "./fix.js";
-import { ofWorkload } from "./workloads.js";
+import { present } from "../../base/assert.ts";
+import { namePattern } from "../../base/name-pattern.ts";
+import { type Workload, workloadsOf } from "../../cluster/isolation/rules/workloads.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { workloadsBehind } from "../../cluster/model/request-rates.ts";
+import { Placements } from "../../cluster/results/placement.ts";
+import { isScalable, isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.ts";
+import { podRequestsOf } from "../../policies/framework/pod-requests.ts";
+import { higherPriority } from "../workloads/pods.ts";
+import { aboveItsClass, atLeastClass, classOf } from "../workloads/priorities.ts";
+import { type Remedy, setMembers } from "../workloads/remedy.ts";
+import { fixOf, type Situation } from "./fix.ts";
+import { ofWorkload } from "./workloads.ts";
 
 const COST = "Other pods stay Pending while the nodes are full.";
 

@@ -1,13 +1,13 @@
 /** A fix changes the design, and never the question. This lists the fields that state the question, so that a fix which edits one is a fault. */
-import { isDeepEqual, valueAt } from "../../base/units/plain-data.js";
-import { parseQuantity } from "../../base/units/quantity.js";
-import { formatPath } from "../../kube/read/field.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import type { YamlPath } from "../../kube/read/yaml-document.js";
-import type { Edit } from "../manifests/edits.js";
-import { itemsAt } from "../workloads/remedy.js";
-import type { EditedFiles } from "./files.js";
-import { renamed, renamesIn } from "./renames.js";
+import { isDeepEqual, valueAt } from "../../base/units/plain-data.ts";
+import { parseQuantity } from "../../base/units/quantity.ts";
+import { formatPath } from "../../kube/read/field.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import type { YamlPath } from "../../kube/read/yaml-document.ts";
+import type { Edit } from "../manifests/edits.ts";
+import { itemsAt } from "../workloads/remedy.ts";
+import type { EditedFiles } from "./files.ts";
+import { renamed, renamesIn } from "./renames.ts";
 
 /** Below the scenario's `spec`. `*` stands for each item of a list. */
 const QUESTION: readonly (readonly string[])[] = [

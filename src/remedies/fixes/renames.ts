@@ -1,7 +1,7 @@
 /** Follows a workload to which a change has given another kind, and with it another subject (by-hand/other-kind.ts). */
-import { formatSubject, parseSubject } from "../../base/metrics/subject.js";
-import { isMapping } from "../../base/units/plain-data.js";
-import { type Edit, manifestKey } from "../manifests/edits.js";
+import { formatSubject, parseSubject } from "../../base/metrics/subject.ts";
+import { isMapping } from "../../base/units/plain-data.ts";
+import { type Edit, manifestKey } from "../manifests/edits.ts";
 
 export interface Rename {
   /** Subjects, such as `deployment/shop/db`. */

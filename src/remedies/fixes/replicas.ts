@@ -1,9 +1,9 @@
 /** More replicas for a workload that is overloaded. Each unit is one pod. */
-import { autoscalerOf } from "../manifests/targets.js";
-import { setMembers } from "../workloads/remedy.js";
-import { minimumOf, questionAboutMaximum, scaleTo, writtenAutoscaler } from "../workloads/scaling.js";
-import { type Fix, fixOf, type Proposal, type Situation } from "./fix.js";
-import { maximumOf, ofWorkload, scaling } from "./workloads.js";
+import { autoscalerOf } from "../manifests/targets.ts";
+import { setMembers } from "../workloads/remedy.ts";
+import { minimumOf, questionAboutMaximum, scaleTo, writtenAutoscaler } from "../workloads/scaling.ts";
+import { type Fix, fixOf, type Proposal, type Situation } from "./fix.ts";
+import { maximumOf, ofWorkload, scaling } from "./workloads.ts";
 
 /** An overload that leaves hardly a pod says little about the number that is needed. */
 const GROWTH_MAX = 3;

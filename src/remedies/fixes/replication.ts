@@ -1,14 +1,14 @@
 /** Fixes for who confirms a write. */
 
-import { mappingAt } from "../../base/units/plain-data.js";
-import { nameText } from "../../base/words.js";
-import { LABEL_ZONE } from "../../kube/api/well-known.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { setMembers } from "../workloads/remedy.js";
-import { synchronousCopies } from "./data.js";
-import { fixOf, type Proposal } from "./fix.js";
-import { editsPatroniBootstrap } from "./manual-steps.js";
-import { placedMode } from "./placed-stores.js";
+import { mappingAt } from "../../base/units/plain-data.ts";
+import { nameText } from "../../base/words.ts";
+import { LABEL_ZONE } from "../../kube/api/well-known.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { setMembers } from "../workloads/remedy.ts";
+import { synchronousCopies } from "./data.ts";
+import { fixOf, type Proposal } from "./fix.ts";
+import { editsPatroniBootstrap } from "./manual-steps.ts";
+import { placedMode } from "./placed-stores.ts";
 import {
   patroniEdits,
   patroniSteps,
@@ -16,8 +16,8 @@ import {
   rewrittenFields,
   values,
   withVariables,
-} from "./setting-text.js";
-import { ofStore, resourceOf, type Store, type StoreChange } from "./store.js";
+} from "./setting-text.ts";
+import { ofStore, resourceOf, type Store, type StoreChange } from "./store.ts";
 
 type Mode = "sync" | "semiSync";
 interface Replication {

@@ -1,15 +1,15 @@
 /** Restarts a Deployment after the repair of a site or a centre, so that its pods are spread again. */
-import { parseSubject } from "../../base/metrics/subject.js";
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import { listText, nameText } from "../../base/words.js";
-import type { RepairedSite } from "../../outages/placement-kinds.js";
-import { allSteps, restartSteps, safeToRestart } from "../../scenario/applications/runbook-steps.js";
-import { fullReference } from "../../scenario/scalars.js";
-import type { ActorInput, StepInput } from "../../scenario/schema/actors.js";
-import { itemsAt } from "../workloads/remedy.js";
-import { fixOf } from "./fix.js";
-import { scenarioOnlyStep } from "./manual-steps.js";
-import { lossIn } from "./runbook-edits.js";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import { listText, nameText } from "../../base/words.ts";
+import type { RepairedSite } from "../../outages/placement-kinds.ts";
+import { allSteps, restartSteps, safeToRestart } from "../../scenario/applications/runbook-steps.ts";
+import { fullReference } from "../../scenario/scalars.ts";
+import type { ActorInput, StepInput } from "../../scenario/schema/actors.ts";
+import { itemsAt } from "../workloads/remedy.ts";
+import { fixOf } from "./fix.ts";
+import { scenarioOnlyStep } from "./manual-steps.ts";
+import { lossIn } from "./runbook-edits.ts";
 
 /** A shorter outage evicts no pod, because a node is not even NotReady yet. */
 const OUTAGE_MIN = "1m";

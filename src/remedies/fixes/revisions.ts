@@ -5,13 +5,13 @@
  * For example, a fix proposes a second replica, and the chart then adds a PodDisruptionBudget. The revised change has both. If the
  * chart has no value for the replicas, the change becomes work by hand.
  */
-import type { Location } from "../../base/check/result.js";
-import { valueAt } from "../../base/units/plain-data.js";
-import type { Edit } from "../manifests/edits.js";
-import { setMembers } from "../workloads/remedy.js";
-import type { EditedFiles } from "./files.js";
-import type { Change } from "./fix.js";
-import { scenarioOnlyStep } from "./manual-steps.js";
+import type { Location } from "../../base/check/result.ts";
+import { valueAt } from "../../base/units/plain-data.ts";
+import type { Edit } from "../manifests/edits.ts";
+import { setMembers } from "../workloads/remedy.ts";
+import type { EditedFiles } from "./files.ts";
+import type { Change } from "./fix.ts";
+import { scenarioOnlyStep } from "./manual-steps.ts";
 
 const SET_STEP = scenarioOnlyStep("Pass the new values of set wherever you deploy the chart");
 

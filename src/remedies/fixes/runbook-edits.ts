@@ -1,15 +1,15 @@
 /** Finds the runbook for a lost location, and inserts steps into it. The steps that it has keep their order and their times. */
-import { hasTrait } from "../../base/failures/failure-kinds.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { listText, nameText } from "../../base/words.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import { lostCentresOf } from "../../cluster/model/requirements.js";
-import { allSteps, FENCE_TIME, type RunbookPart } from "../../scenario/applications/runbook-steps.js";
-import { actorOf, TIMES } from "../../scenario/init/study/actors.js";
-import { fullReference } from "../../scenario/scalars.js";
-import type { ActorInput, StepInput } from "../../scenario/schema/actors.js";
-import type { Topology } from "../../topology/topology.js";
-import type { Change, Situation } from "./fix.js";
+import { hasTrait } from "../../base/failures/failure-kinds.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { listText, nameText } from "../../base/words.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import { lostCentresOf } from "../../cluster/model/requirements.ts";
+import { allSteps, FENCE_TIME, type RunbookPart } from "../../scenario/applications/runbook-steps.ts";
+import { actorOf, TIMES } from "../../scenario/init/study/actors.ts";
+import { fullReference } from "../../scenario/scalars.ts";
+import type { ActorInput, StepInput } from "../../scenario/schema/actors.ts";
+import type { Topology } from "../../topology/topology.ts";
+import type { Change, Situation } from "./fix.ts";
 
 export interface Loss {
   /** A centre, a site or a cluster. */

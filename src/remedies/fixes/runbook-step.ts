@@ -1,18 +1,18 @@
 /** Adds the step that a runbook lacks. A store gets only the steps that its product documents, each with its fence. */
 
-import type { CauseFacts } from "../../base/metrics/cause-facts.js";
-import { formatDuration } from "../../base/units/time.js";
-import { backupCentresOf } from "../../cluster/applications/rules/model.js";
-import { storeOf, storeRulesOf } from "../../cluster/applications/rules/places.js";
-import { assumedStepUs } from "../../cluster/applications/rules/procedures.js";
-import { recoverySteps, type StoreLoss } from "../../cluster/applications/rules/recovery-steps.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import { centreAt } from "../../cluster/network/rules/locations.js";
-import { etcdPart, type RunbookPart, storePart } from "../../scenario/applications/runbook-steps.js";
-import { unmetNeed } from "../../scenario/compile/data-steps.js";
-import { TIMES } from "../../scenario/init/study/actors.js";
-import { fixOf, type Proposal, type Situation } from "./fix.js";
-import { centresAt, type Loss, lossIn, phaseOf, runbookFor, storeIn, withSteps } from "./runbook-edits.js";
+import type { CauseFacts } from "../../base/metrics/cause-facts.ts";
+import { formatDuration } from "../../base/units/time.ts";
+import { backupCentresOf } from "../../cluster/applications/rules/model.ts";
+import { storeOf, storeRulesOf } from "../../cluster/applications/rules/places.ts";
+import { assumedStepUs } from "../../cluster/applications/rules/procedures.ts";
+import { recoverySteps, type StoreLoss } from "../../cluster/applications/rules/recovery-steps.ts";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import { centreAt } from "../../cluster/network/rules/locations.ts";
+import { etcdPart, type RunbookPart, storePart } from "../../scenario/applications/runbook-steps.ts";
+import { unmetNeed } from "../../scenario/compile/data-steps.ts";
+import { TIMES } from "../../scenario/init/study/actors.ts";
+import { fixOf, type Proposal, type Situation } from "./fix.ts";
+import { centresAt, type Loss, lossIn, phaseOf, runbookFor, storeIn, withSteps } from "./runbook-edits.ts";
 
 interface Addition extends RunbookPart {
   readonly cost: string;

@@ -1,11 +1,11 @@
 /** Edits the variables, arguments and files in which scenario/applications/settings reads a store's settings. Secrets stay as they are. */
-import { isMapping, mappingAt, valueAt } from "../../base/units/plain-data.js";
-import { nameText } from "../../base/words.js";
-import { type Edit, keyOfManifest, type WrittenObject } from "../manifests/edits.js";
-import type { FixTarget } from "../manifests/targets.js";
-import { itemsAt, setMembers } from "../workloads/remedy.js";
-import { AFTER, PATRONI_DCS } from "./manual-steps.js";
-import { resourceOf, type Store } from "./store.js";
+import { isMapping, mappingAt, valueAt } from "../../base/units/plain-data.ts";
+import { nameText } from "../../base/words.ts";
+import { type Edit, keyOfManifest, type WrittenObject } from "../manifests/edits.ts";
+import type { FixTarget } from "../manifests/targets.ts";
+import { itemsAt, setMembers } from "../workloads/remedy.ts";
+import { AFTER, PATRONI_DCS } from "./manual-steps.ts";
+import { resourceOf, type Store } from "./store.ts";
 
 /** It gets `NAME=text`, and returns undefined if that is not the place of the setting. */
 export type Rewrite = (text: string) => string | undefined;

@@ -2,12 +2,12 @@
  * Remedies for commits that wait for a slow member. None changes `primaryIn` or moves a replica, because that would only
  * avoid the centre which the scenario happens to slow down.
  */
-import { parseSubject } from "../../base/metrics/subject.js";
-import { listText, nameText } from "../../base/words.js";
-import { FENCE_TIME } from "../../scenario/applications/runbook-steps.js";
-import { itemsAt } from "../workloads/remedy.js";
-import { fixOf } from "./fix.js";
-import { scenarioOnlyStep } from "./manual-steps.js";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { listText, nameText } from "../../base/words.ts";
+import { FENCE_TIME } from "../../scenario/applications/runbook-steps.ts";
+import { itemsAt } from "../workloads/remedy.ts";
+import { fixOf } from "./fix.ts";
+import { scenarioOnlyStep } from "./manual-steps.ts";
 
 /** The time until the alert, and again until the first step. Together they outlast the usual automatic failover. */
 export const REACTION = "1m";

@@ -1,10 +1,10 @@
 /** Divides a node pool of the scenario in two, so that a plan for owned machines need not buy those of the new pool. */
 
-import type { Labels } from "../../kube/api/metadata.js";
-import type { Taint } from "../../kube/api/tolerations.js";
-import { NODE_GROUP_LABELS } from "../../kube/api/well-known.js";
-import type { NodePoolInput } from "../../scenario/schema/topology.js";
-import { LABEL_POOL } from "../../topology/topology.js";
+import type { Labels } from "../../kube/api/metadata.ts";
+import type { Taint } from "../../kube/api/tolerations.ts";
+import { NODE_GROUP_LABELS } from "../../kube/api/well-known.ts";
+import type { NodePoolInput } from "../../scenario/schema/topology.ts";
+import { LABEL_POOL } from "../../topology/topology.ts";
 
 /** The name of a new pool, and the taint that its nodes also carry as a label. */
 export interface DedicatedPool {

@@ -1,19 +1,19 @@
 /** One ladder of spreads, for a diagnosed cause and for a risk alike. */
 
-import type { FailureTarget } from "../../base/failures/targets.js";
-import { sumOf } from "../../base/units/lists.js";
-import { listText, nameText } from "../../base/words.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { LABEL_HOSTNAME, LABEL_RACK, LABEL_REGION, LABEL_ZONE } from "../../topology/topology.js";
-import { holdsData, votersOf } from "../manifests/replication.js";
-import { autoscalerOf, type FixTarget } from "../manifests/targets.js";
-import { keepApart, keepAway, onePodEach } from "../workloads/keep-apart.js";
-import { minimumOf } from "../workloads/scaling.js";
-import { type Spread, selectorOfAll, votingWorkloadsOf } from "../workloads/spread-constraints.js";
-import { type Change, type Fix, failuresBehind, fixOf, type Proposal, type Situation } from "./fix.js";
-import { skipTaintedZones } from "./tainted-zones.js";
-import { ofWorkload } from "./workloads.js";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import { listText, nameText } from "../../base/words.ts";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { LABEL_HOSTNAME, LABEL_RACK, LABEL_REGION, LABEL_ZONE } from "../../topology/topology.ts";
+import { holdsData, votersOf } from "../manifests/replication.ts";
+import { autoscalerOf, type FixTarget } from "../manifests/targets.ts";
+import { keepApart, keepAway, onePodEach } from "../workloads/keep-apart.ts";
+import { minimumOf } from "../workloads/scaling.ts";
+import { type Spread, selectorOfAll, votingWorkloadsOf } from "../workloads/spread-constraints.ts";
+import { type Change, type Fix, failuresBehind, fixOf, type Proposal, type Situation } from "./fix.ts";
+import { skipTaintedZones } from "./tainted-zones.ts";
+import { ofWorkload } from "./workloads.ts";
 
 const TOPOLOGY_KEYS: Partial<Record<FailureTarget["kind"], string>> = {
   node: LABEL_HOSTNAME,

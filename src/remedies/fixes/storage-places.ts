@@ -1,12 +1,12 @@
 /** Fixes for where the users and the servers of replicated storage may run. */
-import { parseSubject } from "../../base/metrics/subject.js";
-import { listText, nameText } from "../../base/words.js";
-import { LABEL_ZONE } from "../../kube/api/well-known.js";
-import { itemsAt, setMembers } from "../workloads/remedy.js";
-import { fixOf } from "./fix.js";
-import { scenarioOnlyStep, updateSteps, withManualSteps } from "./manual-steps.js";
-import { changeTo } from "./store.js";
-import { writtenClass } from "./volumes.js";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { listText, nameText } from "../../base/words.ts";
+import { LABEL_ZONE } from "../../kube/api/well-known.ts";
+import { itemsAt, setMembers } from "../workloads/remedy.ts";
+import { fixOf } from "./fix.ts";
+import { scenarioOnlyStep, updateSteps, withManualSteps } from "./manual-steps.ts";
+import { changeTo } from "./store.ts";
+import { writtenClass } from "./volumes.ts";
 
 const REQUIRED = ["affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution"];
 

@@ -2,21 +2,21 @@
  * Changes a setting of a replicated application where the user has stated it. That is its manifests, and also the scenario's rule
  * if this overrides them. If the manifests do not show the setting, only the rule is changed, and a manual step says so.
  */
-import { hasTrait } from "../../base/failures/failure-kinds.js";
-import { isMapping, valueAt } from "../../base/units/plain-data.js";
-import { nameText } from "../../base/words.js";
-import { type ApplicationModel, ROLES } from "../../cluster/applications/rules/model.js";
-import { workloadSize } from "../../kube/rules/workload-kinds.js";
-import { merged, settingsOf } from "../../scenario/applications/detect.js";
-import { fullReference } from "../../scenario/scalars.js";
-import type { ApplicationSettings } from "../../scenario/schema/applications.js";
-import type { Edit, WrittenObject } from "../manifests/edits.js";
-import { applicationOf } from "../manifests/replication.js";
-import type { FixTarget } from "../manifests/targets.js";
-import type { Obstacle } from "../workloads/remedy.js";
-import type { EditedFiles } from "./files.js";
-import type { Change, Proposal, Situation } from "./fix.js";
-import { scenarioOnlyStep, updateSteps, withManualSteps } from "./manual-steps.js";
+import { hasTrait } from "../../base/failures/failure-kinds.ts";
+import { isMapping, valueAt } from "../../base/units/plain-data.ts";
+import { nameText } from "../../base/words.ts";
+import { type ApplicationModel, ROLES } from "../../cluster/applications/rules/model.ts";
+import { workloadSize } from "../../kube/rules/workload-kinds.ts";
+import { merged, settingsOf } from "../../scenario/applications/detect.ts";
+import { fullReference } from "../../scenario/scalars.ts";
+import type { ApplicationSettings } from "../../scenario/schema/applications.ts";
+import type { Edit, WrittenObject } from "../manifests/edits.ts";
+import { applicationOf } from "../manifests/replication.ts";
+import type { FixTarget } from "../manifests/targets.ts";
+import type { Obstacle } from "../workloads/remedy.ts";
+import type { EditedFiles } from "./files.ts";
+import type { Change, Proposal, Situation } from "./fix.ts";
+import { scenarioOnlyStep, updateSteps, withManualSteps } from "./manual-steps.ts";
 
 export interface Store {
   /** As it was simulated. The other fields have the earlier changes. */

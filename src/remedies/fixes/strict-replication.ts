@@ -1,10 +1,10 @@
 /** Removes the runbook steps that let a synchronous store write without its replicas. */
-import { present } from "../../base/assert.js";
-import { nameText } from "../../base/words.js";
-import { itemsAt } from "../workloads/remedy.js";
-import { fixOf } from "./fix.js";
-import { storeIn } from "./runbook-edits.js";
-import { changeTo } from "./store.js";
+import { present } from "../../base/assert.ts";
+import { nameText } from "../../base/words.ts";
+import { itemsAt } from "../workloads/remedy.ts";
+import { fixOf } from "./fix.ts";
+import { storeIn } from "./runbook-edits.ts";
+import { changeTo } from "./store.ts";
 
 export const STRICT_REPLICATION = fixOf(({ files, subject }) => {
   const { actors = [] } = files.edited().parsed.scenario.spec;

@@ -1,47 +1,47 @@
 /** The fix of each remedy in the list (remedies/list). */
-import type { FixName } from "../list/remedy.js";
-import { candidatesOf } from "../workloads/candidates.js";
-import { dropMinDomains, honorTaints, requireSpread } from "../workloads/placement.js";
-import { MISSING_OBJECTS } from "./admission/missing-objects.js";
-import { NO_BARE_PRIORITY, POD_SECURITY } from "./admission/pod-admission.js";
-import { HIGHER_QUOTA } from "./admission/quota.js";
-import { IGNORE_WEBHOOK, WEBHOOK_REPLICAS } from "./admission/webhook-outage.js";
-import { ADVICE_ONLY } from "./advice-only.js";
-import { REPLACE_ARBITER } from "./arbiter.js";
-import { MORE_BANDWIDTH } from "./by-hand/bandwidth.js";
-import { OWNED_POD } from "./by-hand/bare-pod.js";
-import { OUT_OF_SERVICE } from "./by-hand/node-fencing.js";
-import { PLACED_FAILOVER, SHORTER_LAG } from "./by-hand/placed-times.js";
-import { REPLICATED_STORE } from "./by-hand/replicated-store.js";
-import { MORE_STORAGE_ZONES, SPANNING_STORAGE } from "./by-hand/spanning-storage.js";
-import { MORE_ADDRESSES } from "./containers/addresses.js";
-import { SAME_NODE } from "./containers/attached-volumes.js";
+import type { FixName } from "../list/remedy.ts";
+import { candidatesOf } from "../workloads/candidates.ts";
+import { dropMinDomains, honorTaints, requireSpread } from "../workloads/placement.ts";
+import { MISSING_OBJECTS } from "./admission/missing-objects.ts";
+import { NO_BARE_PRIORITY, POD_SECURITY } from "./admission/pod-admission.ts";
+import { HIGHER_QUOTA } from "./admission/quota.ts";
+import { IGNORE_WEBHOOK, WEBHOOK_REPLICAS } from "./admission/webhook-outage.ts";
+import { ADVICE_ONLY } from "./advice-only.ts";
+import { REPLACE_ARBITER } from "./arbiter.ts";
+import { MORE_BANDWIDTH } from "./by-hand/bandwidth.ts";
+import { OWNED_POD } from "./by-hand/bare-pod.ts";
+import { OUT_OF_SERVICE } from "./by-hand/node-fencing.ts";
+import { PLACED_FAILOVER, SHORTER_LAG } from "./by-hand/placed-times.ts";
+import { REPLICATED_STORE } from "./by-hand/replicated-store.ts";
+import { MORE_STORAGE_ZONES, SPANNING_STORAGE } from "./by-hand/spanning-storage.ts";
+import { MORE_ADDRESSES } from "./containers/addresses.ts";
+import { SAME_NODE } from "./containers/attached-volumes.ts";
 import {
   PARALLEL_IMAGE_PULLS,
   PRE_PULLED_IMAGES,
   pinnedImages,
   REGISTRY_MIRROR,
-} from "./containers/images.js";
+} from "./containers/images.ts";
 import {
   DISTINCT_PORTS,
   FIRST_REPLICA,
   GRACEFUL_STOP,
   LONGER_TERMINATION,
   MIN_READY,
-} from "./containers/lifecycle.js";
-import { ON_DEMAND_NODES } from "./containers/on-demand.js";
-import { PATIENT_LIVENESS, PATIENT_READINESS, STARTUP_PROBE } from "./containers/probes.js";
+} from "./containers/lifecycle.ts";
+import { ON_DEMAND_NODES } from "./containers/on-demand.ts";
+import { PATIENT_LIVENESS, PATIENT_READINESS, STARTUP_PROBE } from "./containers/probes.ts";
 import {
   ETCD_COMPACTION,
   HIGHER_IN_FLIGHT_LIMITS,
   LARGER_ETCD_QUOTA,
   LONGER_ELECTION_TIMEOUT,
   MORE_INSTANCES,
-} from "./control-plane/settings.js";
-import { BACKUP_INTERVAL, BACKUP_PLACE, SYNC_STANDBY } from "./data.js";
-import { API_LOAD_BALANCER, AUTOMATIC_FAILBACK, CROSS_ZONE, MORE_ENTRY_PLACES } from "./entry-places.js";
-import { FASTER_CHECKS, SHORTER_TTL } from "./entry-timers.js";
-import { OTHER_ETCD_LAYOUT } from "./etcd-layout.js";
+} from "./control-plane/settings.ts";
+import { BACKUP_INTERVAL, BACKUP_PLACE, SYNC_STANDBY } from "./data.ts";
+import { API_LOAD_BALANCER, AUTOMATIC_FAILBACK, CROSS_ZONE, MORE_ENTRY_PLACES } from "./entry-places.ts";
+import { FASTER_CHECKS, SHORTER_TTL } from "./entry-timers.ts";
+import { OTHER_ETCD_LAYOUT } from "./etcd-layout.ts";
 import {
   DATA_MEMBER,
   FAILSAFE,
@@ -49,25 +49,25 @@ import {
   NO_SMART_SHUTDOWN,
   PARALLEL_START,
   REDIS_QUORUM,
-} from "./failover.js";
-import { FASTER_FAILOVER, SHORTER_FAILOVER_DELAY } from "./failover-timers.js";
-import type { Fix } from "./fix.js";
-import { PARTITIONS } from "./kafka.js";
-import { MORE_NODES } from "./nodes.js";
-import { PACKING } from "./packing.js";
-import { PARALLEL_STEPS } from "./parallel-steps.js";
-import { REROUTING, SERVICE_CHECK } from "./partitions.js";
-import { CONNECTION_LIFETIME, DNS_TTL, PLACED_REPLICAS, SEMI_SYNC, STANDBY } from "./placed-stores.js";
-import { DAEMON_PRIORITY, GAP_PRIORITY, PRIORITY } from "./priority.js";
-import { THIRD_PLACE, THIRD_PLACE_FOR_ETCD } from "./quorum/third-member.js";
-import { MAX_REPLICAS, SPARE_REPLICAS } from "./replicas.js";
+} from "./failover.ts";
+import { FASTER_FAILOVER, SHORTER_FAILOVER_DELAY } from "./failover-timers.ts";
+import type { Fix } from "./fix.ts";
+import { PARTITIONS } from "./kafka.ts";
+import { MORE_NODES } from "./nodes.ts";
+import { PACKING } from "./packing.ts";
+import { PARALLEL_STEPS } from "./parallel-steps.ts";
+import { REROUTING, SERVICE_CHECK } from "./partitions.ts";
+import { CONNECTION_LIFETIME, DNS_TTL, PLACED_REPLICAS, SEMI_SYNC, STANDBY } from "./placed-stores.ts";
+import { DAEMON_PRIORITY, GAP_PRIORITY, PRIORITY } from "./priority.ts";
+import { THIRD_PLACE, THIRD_PLACE_FOR_ETCD } from "./quorum/third-member.ts";
+import { MAX_REPLICAS, SPARE_REPLICAS } from "./replicas.ts";
 import {
   CONFIRMED_WRITES,
   FEWER_CONFIRMATIONS,
   instancesOverZones,
   QUORUM_COMMIT,
   SYNC_REPLICATION,
-} from "./replication.js";
+} from "./replication.ts";
 import {
   ALL_ANNOUNCERS,
   DNS_FALLBACK,
@@ -78,17 +78,17 @@ import {
   OTHER_SERVICE_CHECK,
   READINESS_GATE,
   SOONER_HEALTHY,
-} from "./requests/balancers.js";
+} from "./requests/balancers.ts";
 import {
   CALL_TIMEOUT,
   CONNECTION_TIMEOUT,
   FEWER_RETRIES,
   independentProbe,
   RETRY,
-} from "./requests/clients.js";
-import { enableServiceLinks, useClusterDns } from "./requests/discovery.js";
-import { ALLOW_TRAFFIC } from "./requests/network-policies.js";
-import { BOUNDED_QUEUE, CALLEE_REPLICAS } from "./requests/overload.js";
+} from "./requests/clients.ts";
+import { enableServiceLinks, useClusterDns } from "./requests/discovery.ts";
+import { ALLOW_TRAFFIC } from "./requests/network-policies.ts";
+import { BOUNDED_QUEUE, CALLEE_REPLICAS } from "./requests/overload.ts";
 import {
   ALL_ZONES,
   NARROW_SELECTOR,
@@ -96,64 +96,64 @@ import {
   READY_ENDPOINTS,
   SERVICE_SELECTOR,
   TARGET_PORT,
-} from "./requests/services.js";
-import { LEAVE_SLOW_NETWORK } from "./requests/slow-network.js";
-import { RESTART_AFTER_OUTAGE, RESTART_AFTER_REPAIR } from "./restart.js";
-import { RUNBOOK_STEP } from "./runbook-step.js";
-import { DELETE_LOST_NODES, RECOVER_ETCD_SPACE, ROLLBACK } from "./runbooks/new-runbooks.js";
-import { STEP_ORDER } from "./runbooks/step-order.js";
-import { SURGE_UPGRADE } from "./runbooks/surge-upgrade.js";
-import { takeoversForRestores } from "./runbooks/takeovers.js";
+} from "./requests/services.ts";
+import { LEAVE_SLOW_NETWORK } from "./requests/slow-network.ts";
+import { RESTART_AFTER_OUTAGE, RESTART_AFTER_REPAIR } from "./restart.ts";
+import { RUNBOOK_STEP } from "./runbook-step.ts";
+import { DELETE_LOST_NODES, RECOVER_ETCD_SPACE, ROLLBACK } from "./runbooks/new-runbooks.ts";
+import { STEP_ORDER } from "./runbooks/step-order.ts";
+import { SURGE_UPGRADE } from "./runbooks/surge-upgrade.ts";
+import { takeoversForRestores } from "./runbooks/takeovers.ts";
 import {
   ADD_MEMBER_AFTER_REPAIR,
   REBUILD_BEFORE_SWITCHOVER,
   RETURN_MEMBERS,
   RETURN_TO_SYNC_REPLICATION,
-} from "./runbooks/way-back.js";
-import { DNS_REPLICAS, FULL_STANDBY, LARGER_DISKS, ONE_AUTOSCALER } from "./scheduling/capacity-settings.js";
-import { HIGHER_CLUSTER_LIMIT } from "./scheduling/cluster-limits.js";
-import { LARGER_NODES } from "./scheduling/larger-nodes.js";
+} from "./runbooks/way-back.ts";
+import { DNS_REPLICAS, FULL_STANDBY, LARGER_DISKS, ONE_AUTOSCALER } from "./scheduling/capacity-settings.ts";
+import { HIGHER_CLUSTER_LIMIT } from "./scheduling/cluster-limits.ts";
+import { LARGER_NODES } from "./scheduling/larger-nodes.ts";
 import {
   LONGER_BACK_OFF,
   LONGER_PROVISION_TIME,
   SHORTER_PROVISION_TIME,
   ZONAL_GROUPS,
-} from "./scheduling/node-autoscaler.js";
-import { PREFER_NODES, PREFER_PODS, SCHEDULE_ANYWAY, TOLERATE_TAINT } from "./scheduling/node-rules.js";
+} from "./scheduling/node-autoscaler.ts";
+import { PREFER_NODES, PREFER_PODS, SCHEDULE_ANYWAY, TOLERATE_TAINT } from "./scheduling/node-rules.ts";
 import {
   EXEMPT_FROM_DESCHEDULER,
   MISSING_STORAGE_CLASS,
   NODE_LOCAL_DNS,
-} from "./scheduling/other-controllers.js";
+} from "./scheduling/other-controllers.ts";
 import {
   ENOUGH_RESOURCES,
   HIGHER_CPU_LIMIT,
   HIGHER_CPU_REQUEST,
   MISSING_REQUESTS,
   RESOURCE_LIMIT,
-} from "./scheduling/resources.js";
+} from "./scheduling/resources.ts";
 import {
   DAEMONS_WITHOUT_SURGE,
   FORBID_OVERLAP,
   LONGER_TOLERATIONS,
   ROLLING_UPDATE,
   SELECT_ALL_PODS,
-} from "./scheduling/workload-settings.js";
-import { LEAVE_SLOW_CENTRE, WEAKER_REPLICATION } from "./slow-members.js";
-import { KEEP_AWAY, SPREAD } from "./spread.js";
-import { ANY_SERVER_NODE, NEAR_STORAGE } from "./storage-places.js";
-import { AUTOMATIC_FAILOVER } from "./stores/automatic-failover.js";
-import { BACKUP_AND_RESTORE, WRITE_ALONE_AFTER_RESTORE } from "./stores/backup.js";
-import { ARCHIVED_LOG, DELAYED_REPLICA, LONGER_RETENTION, PROTECTED_BACKUP } from "./stores/clean-copies.js";
-import { CORRECTED_SETTING } from "./stores/corrected-setting.js";
-import { DAMAGE_LIMITS } from "./stores/damage-limits.js";
-import { PRIMARY_ENDPOINT } from "./stores/primary-endpoint.js";
-import { STRICT_REPLICATION } from "./strict-replication.js";
-import { TENANT_POOL } from "./tenant-pool.js";
-import { SHORTER_GRACE_PERIOD, SHORTER_TOLERATIONS } from "./timers.js";
-import { CLAIM, LATE_BINDING, LONGHORN_FAILOVER, LONGHORN_RELEASE, LONGHORN_REPLICAS } from "./volumes.js";
-import { EXEMPT_WEBHOOK } from "./webhooks.js";
-import { CLUSTER_TRAFFIC, LOCAL_TRAFFIC, ofManifests, pullIfNotPresent, unpinRegion } from "./workloads.js";
+} from "./scheduling/workload-settings.ts";
+import { LEAVE_SLOW_CENTRE, WEAKER_REPLICATION } from "./slow-members.ts";
+import { KEEP_AWAY, SPREAD } from "./spread.ts";
+import { ANY_SERVER_NODE, NEAR_STORAGE } from "./storage-places.ts";
+import { AUTOMATIC_FAILOVER } from "./stores/automatic-failover.ts";
+import { BACKUP_AND_RESTORE, WRITE_ALONE_AFTER_RESTORE } from "./stores/backup.ts";
+import { ARCHIVED_LOG, DELAYED_REPLICA, LONGER_RETENTION, PROTECTED_BACKUP } from "./stores/clean-copies.ts";
+import { CORRECTED_SETTING } from "./stores/corrected-setting.ts";
+import { DAMAGE_LIMITS } from "./stores/damage-limits.ts";
+import { PRIMARY_ENDPOINT } from "./stores/primary-endpoint.ts";
+import { STRICT_REPLICATION } from "./strict-replication.ts";
+import { TENANT_POOL } from "./tenant-pool.ts";
+import { SHORTER_GRACE_PERIOD, SHORTER_TOLERATIONS } from "./timers.ts";
+import { CLAIM, LATE_BINDING, LONGHORN_FAILOVER, LONGHORN_RELEASE, LONGHORN_REPLICAS } from "./volumes.ts";
+import { EXEMPT_WEBHOOK } from "./webhooks.ts";
+import { CLUSTER_TRAFFIC, LOCAL_TRAFFIC, ofManifests, pullIfNotPresent, unpinRegion } from "./workloads.ts";
 
 export const FIXES: Readonly<Record<FixName, Fix>> = {
   // Workloads

@@ -3,16 +3,16 @@
  * taints counts it as a zone without pods, so every other zone may have only one. `nodeTaintsPolicy: Honor` would also stop
  * counting a zone that is down. A node affinity takes just the tainted zone out of the count.
  */
-import { sortTexts } from "../../base/units/lists.js";
-import { listText } from "../../base/words.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import { type ConstrainedPod, Placements } from "../../cluster/results/placement.js";
-import type { Toleration } from "../../kube/api/tolerations.js";
-import { LABEL_ZONE } from "../../kube/api/well-known.js";
-import type { FixTarget } from "../manifests/targets.js";
-import { itemsAt, setMembers } from "../workloads/remedy.js";
-import type { Proposal, Situation } from "./fix.js";
-import { ofWorkload } from "./workloads.js";
+import { sortTexts } from "../../base/units/lists.ts";
+import { listText } from "../../base/words.ts";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import { type ConstrainedPod, Placements } from "../../cluster/results/placement.ts";
+import type { Toleration } from "../../kube/api/tolerations.ts";
+import { LABEL_ZONE } from "../../kube/api/well-known.ts";
+import type { FixTarget } from "../manifests/targets.ts";
+import { itemsAt, setMembers } from "../workloads/remedy.ts";
+import type { Proposal, Situation } from "./fix.ts";
+import { ofWorkload } from "./workloads.ts";
 
 const EVERY_TAINT: Toleration = { key: "", operator: "Exists", value: "", effect: "" };
 

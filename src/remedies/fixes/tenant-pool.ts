@@ -9,30 +9,30 @@
  * The workloads of `pay` select the label and tolerate the taint, and the DaemonSets of `apps` only tolerate it.
  */
 
-import { formatSubject, parseSubject } from "../../base/metrics/subject.js";
-import { mappingAt } from "../../base/units/plain-data.js";
-import { listText, nameText } from "../../base/words.js";
-import { type Workload, workloadsOf } from "../../cluster/isolation/rules/workloads.js";
-import type { Model } from "../../cluster/model/model.js";
-import { Placements } from "../../cluster/results/placement.js";
-import { isTolerated, type Taint } from "../../kube/api/tolerations.js";
-import { isControlPlaneRole } from "../../kube/api/well-known.js";
-import type { YamlPath } from "../../kube/read/yaml-document.js";
-import type { NodePoolInput } from "../../scenario/schema/topology.js";
-import type { TopologyNode } from "../../topology/topology.js";
-import type { Edit } from "../manifests/edits.js";
-import { tieToNode } from "../manifests/node-ties.js";
-import { holdsData } from "../manifests/replication.js";
-import type { FixTarget } from "../manifests/targets.js";
-import { distinctQuestions, type Question, questionFor } from "../safety.js";
-import { itemsAt, type Remedy, setMembers } from "../workloads/remedy.js";
-import type { EditedFiles } from "./files.js";
-import { type Change, fixOf, type WorkloadSituation } from "./fix.js";
-import { BEFORE } from "./manual-steps.js";
-import { centresOf } from "./nodes.js";
-import { type DedicatedPool, dedicatedLabels, type PoolDivision, splitPool } from "./split-pool.js";
-import { isDaemonSet, requestedFraction, type TenantWorkloads, tenantsOf } from "./tenants.js";
-import { ofWorkload } from "./workloads.js";
+import { formatSubject, parseSubject } from "../../base/metrics/subject.ts";
+import { mappingAt } from "../../base/units/plain-data.ts";
+import { listText, nameText } from "../../base/words.ts";
+import { type Workload, workloadsOf } from "../../cluster/isolation/rules/workloads.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { Placements } from "../../cluster/results/placement.ts";
+import { isTolerated, type Taint } from "../../kube/api/tolerations.ts";
+import { isControlPlaneRole } from "../../kube/api/well-known.ts";
+import type { YamlPath } from "../../kube/read/yaml-document.ts";
+import type { NodePoolInput } from "../../scenario/schema/topology.ts";
+import type { TopologyNode } from "../../topology/topology.ts";
+import type { Edit } from "../manifests/edits.ts";
+import { tieToNode } from "../manifests/node-ties.ts";
+import { holdsData } from "../manifests/replication.ts";
+import type { FixTarget } from "../manifests/targets.ts";
+import { distinctQuestions, type Question, questionFor } from "../safety.ts";
+import { itemsAt, type Remedy, setMembers } from "../workloads/remedy.ts";
+import type { EditedFiles } from "./files.ts";
+import { type Change, fixOf, type WorkloadSituation } from "./fix.ts";
+import { BEFORE } from "./manual-steps.ts";
+import { centresOf } from "./nodes.ts";
+import { type DedicatedPool, dedicatedLabels, type PoolDivision, splitPool } from "./split-pool.ts";
+import { isDaemonSet, requestedFraction, type TenantWorkloads, tenantsOf } from "./tenants.ts";
+import { ofWorkload } from "./workloads.ts";
 
 const TAINT_KEYS = ["dedicated", "tenant", "tenant-pool"];
 /** A pool's name becomes a part of its nodes' names, which have at most 63 characters. */

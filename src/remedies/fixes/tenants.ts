@@ -9,14 +9,14 @@
  * `ledger`, and `gateway`. Once the first has a pool of its own, no node is open to both, and there are no tenants left.
  */
 
-import { sumOf } from "../../base/units/lists.js";
-import { type Workload, workloadsOf } from "../../cluster/isolation/rules/workloads.js";
-import type { Model } from "../../cluster/model/model.js";
-import { cpuRequestOf, memoryRequestOf } from "../../cluster/model/pod-resources.js";
-import { Placements } from "../../cluster/results/placement.js";
-import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
-import { compileAffinityTerm } from "../../policies/framework/pod-terms.js";
-import { LABEL_HOSTNAME } from "../../topology/topology.js";
+import { sumOf } from "../../base/units/lists.ts";
+import { type Workload, workloadsOf } from "../../cluster/isolation/rules/workloads.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { cpuRequestOf, memoryRequestOf } from "../../cluster/model/pod-resources.ts";
+import { Placements } from "../../cluster/results/placement.ts";
+import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.ts";
+import { compileAffinityTerm } from "../../policies/framework/pod-terms.ts";
+import { LABEL_HOSTNAME } from "../../topology/topology.ts";
 
 export type TenantWorkloads = readonly [Workload, ...Workload[]];
 

@@ -1,16 +1,16 @@
 /** Remedies that make the cluster notice a failure sooner. */
 
-import { durationText } from "../../base/units/duration-text.js";
-import { formatDuration, SECOND } from "../../base/units/time.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import { API_SERVER_DEFAULTS } from "../../scenario/defaults.js";
-import { signAgainstSecondPod } from "../manifests/evidence.js";
-import { shorterTolerations } from "../workloads/pods.js";
-import { TOLERATION_SECONDS } from "../workloads/remedy.js";
-import { minimumOf } from "../workloads/scaling.js";
-import { namedTolerations } from "../workloads/tolerations.js";
-import { changeOf, type Fix, fixOf, type Proposal, type Situation } from "./fix.js";
-import { ofWorkload } from "./workloads.js";
+import { durationText } from "../../base/units/duration-text.ts";
+import { formatDuration, SECOND } from "../../base/units/time.ts";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import { API_SERVER_DEFAULTS } from "../../scenario/defaults.ts";
+import { signAgainstSecondPod } from "../manifests/evidence.ts";
+import { shorterTolerations } from "../workloads/pods.ts";
+import { TOLERATION_SECONDS } from "../workloads/remedy.ts";
+import { minimumOf } from "../workloads/scaling.ts";
+import { namedTolerations } from "../workloads/tolerations.ts";
+import { changeOf, type Fix, fixOf, type Proposal, type Situation } from "./fix.ts";
+import { ofWorkload } from "./workloads.ts";
 
 /**
  * A kubelet needs up to 45 s to notice a dead connection to an API server: HTTP2_READ_IDLE_TIMEOUT_SECONDS (30) and then

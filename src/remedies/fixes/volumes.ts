@@ -1,20 +1,20 @@
 /** Fixes for StorageClasses, for Longhorn's settings, and for data that is on no lasting volume. */
-import { parseSubject } from "../../base/metrics/subject.js";
-import { valueAt } from "../../base/units/plain-data.js";
-import { listText, nameText } from "../../base/words.js";
-import type { StorageClass } from "../../kube/api/storage.js";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { valueAt } from "../../base/units/plain-data.ts";
+import { listText, nameText } from "../../base/words.ts";
+import type { StorageClass } from "../../kube/api/storage.ts";
 import {
   LONGHORN_FILE,
   LONGHORN_NAMES,
   longhornPlaceIn,
   longhornSettingsIn,
-} from "../../kube/read/longhorn-settings.js";
-import { usersOfClass } from "../../kube/rules/storage-class-users.js";
-import { dataVolumesOf } from "../../scenario/applications/data-storage.js";
-import { workloadsOf } from "../../scenario/applications/workloads.js";
-import { type Edit, keyOfManifest, manifestKey, type WrittenObject } from "../manifests/edits.js";
-import { itemsAt, setMembers } from "../workloads/remedy.js";
-import { type Change, fixOf, type Proposal, type Situation } from "./fix.js";
+} from "../../kube/read/longhorn-settings.ts";
+import { usersOfClass } from "../../kube/rules/storage-class-users.ts";
+import { dataVolumesOf } from "../../scenario/applications/data-storage.ts";
+import { workloadsOf } from "../../scenario/applications/workloads.ts";
+import { type Edit, keyOfManifest, manifestKey, type WrittenObject } from "../manifests/edits.ts";
+import { itemsAt, setMembers } from "../workloads/remedy.ts";
+import { type Change, fixOf, type Proposal, type Situation } from "./fix.ts";
 import {
   AFTER,
   BEFORE,
@@ -22,8 +22,8 @@ import {
   scenarioOnlyStep,
   updateSteps,
   withManualSteps,
-} from "./manual-steps.js";
-import { changeTo } from "./store.js";
+} from "./manual-steps.ts";
+import { changeTo } from "./store.ts";
 
 const CLAIM_SIZE = "10Gi";
 

@@ -1,12 +1,12 @@
 /** The remedy for an admission webhook that rejects the replacements of its own pods. */
 
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import { calledWebhooks, NAMESPACE_NAME } from "../../kube/rules/pod-webhooks.js";
-import { manifestKey } from "../manifests/edits.js";
-import { itemsAt, setMembers } from "../workloads/remedy.js";
-import { changeOf, fixOf } from "./fix.js";
-import { BEFORE } from "./manual-steps.js";
-import { OWN_MANIFESTS } from "./workloads.js";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import { calledWebhooks, NAMESPACE_NAME } from "../../kube/rules/pod-webhooks.ts";
+import { manifestKey } from "../manifests/edits.ts";
+import { itemsAt, setMembers } from "../workloads/remedy.ts";
+import { changeOf, fixOf } from "./fix.ts";
+import { BEFORE } from "./manual-steps.ts";
+import { OWN_MANIFESTS } from "./workloads.ts";
 
 /** Kubernetes' guide to dynamic admission control recommends this under "Avoiding deadlocks in self-hosted webhooks". */
 export const EXEMPT_WEBHOOK = fixOf(({ files, model, root }) => {

@@ -1,23 +1,23 @@
 /** Makes proposals of the changes to manifests that `seatrial check` has (remedies/workloads). */
 
-import { parseSubject } from "../../base/metrics/subject.js";
-import { valueAt } from "../../base/units/plain-data.js";
-import { nameText } from "../../base/words.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import { isLatest, pullsAlways } from "../../kube/api/containers.js";
-import { manifestKey } from "../manifests/edits.js";
-import { secondPodQuestion } from "../manifests/evidence.js";
-import { hasClaimTemplate, votersOf } from "../manifests/replication.js";
-import { autoscalerOf } from "../manifests/targets.js";
-import { candidatesOf, questionsOf, type RemedyCombination, stepsOf } from "../workloads/candidates.js";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { valueAt } from "../../base/units/plain-data.ts";
+import { nameText } from "../../base/words.ts";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import { isLatest, pullsAlways } from "../../kube/api/containers.ts";
+import { manifestKey } from "../manifests/edits.ts";
+import { secondPodQuestion } from "../manifests/evidence.ts";
+import { hasClaimTemplate, votersOf } from "../manifests/replication.ts";
+import { autoscalerOf } from "../manifests/targets.ts";
+import { candidatesOf, questionsOf, type RemedyCombination, stepsOf } from "../workloads/candidates.ts";
 import {
   oneAtATime,
   replaceOne,
   replaceOneWithoutSurge,
   stopFirst,
   surgeFirst,
-} from "../workloads/disruptions.js";
-import { constraintsOf } from "../workloads/keep-apart.js";
+} from "../workloads/disruptions.ts";
+import { constraintsOf } from "../workloads/keep-apart.ts";
 import {
   dropMinDomains,
   honorTaints,
@@ -25,12 +25,12 @@ import {
   requireSpread,
   unpin,
   unpinned,
-} from "../workloads/placement.js";
-import { ifChanged, itemsAt, type Remedy, setMembers } from "../workloads/remedy.js";
-import { minimumOf, scaleTo, writtenAutoscaler } from "../workloads/scaling.js";
-import { type Change, type Fix, fixOf, type Proposal, type WorkloadSituation } from "./fix.js";
-import { relaxesIsolation } from "./isolation.js";
-import { updateSteps } from "./manual-steps.js";
+} from "../workloads/placement.ts";
+import { ifChanged, itemsAt, type Remedy, setMembers } from "../workloads/remedy.ts";
+import { minimumOf, scaleTo, writtenAutoscaler } from "../workloads/scaling.ts";
+import { type Change, type Fix, fixOf, type Proposal, type WorkloadSituation } from "./fix.ts";
+import { relaxesIsolation } from "./isolation.ts";
+import { updateSteps } from "./manual-steps.ts";
 
 export const OWN_MANIFESTS = {
   obstacle: "Changes to manifests are not tried if a cluster has manifests of its own.",

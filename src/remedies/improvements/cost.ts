@@ -1,11 +1,11 @@
 /** What a set of changes adds to a cluster, and what that costs. */
-import { HOURS_PER_MONTH } from "../../base/units/time.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import type { Model } from "../../cluster/model/model.js";
-import { hasUnpricedControlPlane, pricePerHour } from "../../cluster/model/prices.js";
-import type { ChangeSet } from "../fixes/change-set.js";
-import { addedResources } from "../manifests/added-resources.js";
-import type { Improvement } from "./types.js";
+import { HOURS_PER_MONTH } from "../../base/units/time.ts";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { hasUnpricedControlPlane, pricePerHour } from "../../cluster/model/prices.ts";
+import type { ChangeSet } from "../fixes/change-set.ts";
+import { addedResources } from "../manifests/added-resources.ts";
+import type { Improvement } from "./types.ts";
 
 export function costOf({ moves, files }: ChangeSet, before: Model, after: Model): Improvement["cost"] {
   const subjects = [...moves.map(({ wanted }) => wanted.subject), ...files.renames.map(({ to }) => to)];

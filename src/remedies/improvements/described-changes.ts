@@ -1,11 +1,11 @@
 /** Turns changes into the plain data that results, screens and the top of a patch share. */
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import { listText } from "../../base/words.js";
-import { changeText } from "../fixes/change-set.js";
-import type { EditedFiles } from "../fixes/files.js";
-import type { Change } from "../fixes/fix.js";
-import { scenarioOnlyStep } from "../fixes/manual-steps.js";
-import type { FieldEdit, SolutionChange } from "./types.js";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import { listText } from "../../base/words.ts";
+import { changeText } from "../fixes/change-set.ts";
+import type { EditedFiles } from "../fixes/files.ts";
+import type { Change } from "../fixes/fix.ts";
+import { scenarioOnlyStep } from "../fixes/manual-steps.ts";
+import type { FieldEdit, SolutionChange } from "./types.ts";
 
 /** `files` has the edits of all the changes. */
 export function describedChanges(changes: readonly Change[], files: EditedFiles): SolutionChange[] {

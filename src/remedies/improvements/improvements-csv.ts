@@ -1,9 +1,9 @@
 /** Builds improvements.csv: a row for each edit, effect, cost and caveat of each change that `--try-fixes` simulated. */
 
-import { derived, type Table, type TableCell } from "../../experiments/results/columns.js";
-import { formatPath } from "../../kube/read/field.js";
-import { flowText } from "../../kube/read/yaml-layout.js";
-import type { Effect, FieldEdit, Improvements, SolutionChange, UnhelpfulChange } from "./types.js";
+import { derived, type Table, type TableCell } from "../../experiments/results/columns.ts";
+import { formatPath } from "../../kube/read/field.ts";
+import { flowText } from "../../kube/read/yaml-layout.ts";
+import type { Effect, FieldEdit, Improvements, SolutionChange, UnhelpfulChange } from "./types.ts";
 
 export const IMPROVEMENTS_FILE = "improvements.csv";
 

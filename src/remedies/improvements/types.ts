@@ -1,12 +1,12 @@
 /** The result of `--try-fixes`, as plain data. Times are in seconds. */
 
-import type { Fix } from "../../base/check/result.js";
-import type { OutageEnd } from "../../base/metrics/outage-ends.js";
-import type { BlockedOperation, Operation } from "../../base/operations.js";
-import type { YamlPath } from "../../kube/read/yaml-document.js";
-import type { RecoveryTable } from "../../outages/types.js";
-import type { Objective } from "../../scenario/objectives.js";
-import type { Question } from "../safety.js";
+import type { Fix } from "../../base/check/result.ts";
+import type { OutageEnd } from "../../base/metrics/outage-ends.ts";
+import type { BlockedOperation, Operation } from "../../base/operations.ts";
+import type { YamlPath } from "../../kube/read/yaml-document.ts";
+import type { RecoveryTable } from "../../outages/types.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import type { Question } from "../safety.ts";
 
 /** One field to change. A new object has an empty `path`, and a value that may hold a credential is `***`. */
 export interface FieldEdit {

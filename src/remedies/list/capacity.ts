@@ -1,13 +1,13 @@
 /** The remedies for pods that find no node, and for a cluster with too little capacity. */
 
-import type { ReasonCode } from "../../base/metrics/pending-reasons.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { subjectText } from "../../base/words.js";
-import { moreNodesHelp } from "../../outages/diagnosis/rejections.js";
-import type { Root } from "../../outages/diagnosis/types.js";
-import { spareReplicas } from "./pods.js";
-import { pendingAdvice } from "./rejections.js";
-import { type FixName, fix, notSimulated, type Remedies, type Words, worded } from "./remedy.js";
+import type { ReasonCode } from "../../base/metrics/pending-reasons.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { subjectText } from "../../base/words.ts";
+import { moreNodesHelp } from "../../outages/diagnosis/rejections.ts";
+import type { Root } from "../../outages/diagnosis/types.ts";
+import { spareReplicas } from "./pods.ts";
+import { pendingAdvice } from "./rejections.ts";
+import { type FixName, fix, notSimulated, type Remedies, type Words, worded } from "./remedy.ts";
 
 /** By the harm that `spec.requirements` does not allow. */
 export const REQUIREMENT_REMEDIES = {

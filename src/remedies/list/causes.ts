@@ -1,13 +1,13 @@
 /** The remedies for each cause of failed requests. Those of a root come first (roots.ts). */
 
-import type { CauseFacts } from "../../base/metrics/cause-facts.js";
-import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { partitionRemedies } from "./partitions.js";
-import { lostPods, protect, replicate, spareReplicas } from "./pods.js";
-import { fix, notSimulated, type Remedies, unlessSet, type Words, worded } from "./remedy.js";
-import { avoidNetwork, entryPointAdvice, keepLocal, retry, soonerMove } from "./requests.js";
-import { longhornAdvice, storageAdvice } from "./storage.js";
+import type { CauseFacts } from "../../base/metrics/cause-facts.ts";
+import type { CauseKindName } from "../../base/metrics/cause-kinds.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { partitionRemedies } from "./partitions.ts";
+import { lostPods, protect, replicate, spareReplicas } from "./pods.ts";
+import { fix, notSimulated, type Remedies, unlessSet, type Words, worded } from "./remedy.ts";
+import { avoidNetwork, entryPointAdvice, keepLocal, retry, soonerMove } from "./requests.ts";
+import { longhornAdvice, storageAdvice } from "./storage.ts";
 
 const ONE_MORE_LOCATION = "run the application in one more location, which does not fail together with these";
 

@@ -1,8 +1,8 @@
 /** What to change if writes wait too long for their replicas. A change that can lose writes says so. */
 
-import { unreachable } from "../../base/assert.js";
-import type { CauseFacts, CommitFacts } from "../../base/metrics/cause-facts.js";
-import type { FixName } from "./remedy.js";
+import { unreachable } from "../../base/assert.ts";
+import type { CauseFacts, CommitFacts } from "../../base/metrics/cause-facts.ts";
+import type { FixName } from "./remedy.ts";
 
 export const COMMIT_FIXES: Readonly<Record<CommitFacts["delayedBy"], FixName>> = {
   primary: "leaveSlowCentre",

@@ -2,12 +2,12 @@
  * The remedies for damaged data. Every replica copies the damage, so they replace those of the cause and of its roots, which
  * would be more replicas, other zones or a failover. Their texts are imperative clauses.
  */
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import type { DamageFacts, NoCleanCopy, RestoreStage } from "../../base/metrics/damage-facts.js";
-import { MINUTE } from "../../base/units/time.js";
-import { nameText } from "../../base/words.js";
-import type { Diagnosis, Root } from "../../outages/diagnosis/types.js";
-import { type FixName, fix, notSimulated, type Remedies, worded } from "./remedy.js";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import type { DamageFacts, NoCleanCopy, RestoreStage } from "../../base/metrics/damage-facts.ts";
+import { MINUTE } from "../../base/units/time.ts";
+import { nameText } from "../../base/words.ts";
+import type { Diagnosis, Root } from "../../outages/diagnosis/types.ts";
+import { type FixName, fix, notSimulated, type Remedies, worded } from "./remedy.ts";
 
 type DiagnosedDamage = NonNullable<Diagnosis["damage"]>;
 

@@ -3,8 +3,8 @@
  * failover for a smart shutdown, so the causes of its run do not lead to these fixes. Those for the causes follow them.
  * Some simplifications have no worse reading at all, and only these fixes.
  */
-import type { SimplificationName } from "../../base/simplification-names.js";
-import type { FixName, Need } from "./remedy.js";
+import type { SimplificationName } from "../../base/simplification-names.ts";
+import type { FixName, Need } from "./remedy.ts";
 
 const DOUBT_FIXES: Readonly<Partial<Record<SimplificationName, readonly FixName[]>>> = {
   storeSetting: ["storeSetting"],

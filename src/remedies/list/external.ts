@@ -1,6 +1,6 @@
 /** What to change if a service outside the cluster accepted no writes. No change of the manifests helps with that. */
-import type { CauseFacts, StoreTrait } from "../../base/metrics/cause-facts.js";
-import { fix, type Remedies, worded } from "./remedy.js";
+import type { CauseFacts, StoreTrait } from "../../base/metrics/cause-facts.ts";
+import { fix, type Remedies, worded } from "./remedy.ts";
 
 /** `store` is a text such as `external orders`. Returns undefined if the general advice applies. */
 export function externalAdvice({ outage, storeTrait }: CauseFacts, store: string): Remedies | undefined {

@@ -5,10 +5,10 @@
  * For example, a backup with its log takes 5h, and gives an RTO of 5h 20m. An hourly snapshot takes 15m, which saves 4h 45m.
  * It is the advice if the RTO may be 35m, and if the RPO may be the age of that snapshot.
  */
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import type { CleanCopy, DamageFacts } from "../../base/metrics/damage-facts.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { Verdict } from "../../experiments/runner/objectives.js";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import type { CleanCopy, DamageFacts } from "../../base/metrics/damage-facts.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { Verdict } from "../../experiments/runner/objectives.ts";
 
 type Measurement = Pick<Verdict, "objective" | "of" | "met" | "value">;
 

@@ -1,19 +1,19 @@
 /** Looks up the remedies for a diagnosis. Its root selects the entry, or its cause if it has no root. */
 
-import type { CauseFacts } from "../../base/metrics/cause-facts.js";
-import type { Cause, CauseRow } from "../../base/metrics/causes.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { subjectText } from "../../base/words.js";
-import type { Expiry } from "../../outages/diagnosis/expiry.js";
-import type { Diagnosis, ExplainedWait, Root } from "../../outages/diagnosis/types.js";
-import { CAUSE_REMEDIES } from "./causes.js";
-import { damageOutageRemedies } from "./damage.js";
-import { externalAdvice } from "./external.js";
-import type { RunCauses } from "./quorum.js";
-import { fix, listed, type Need, needOf, type Remedies, textOf, type Words } from "./remedy.js";
-import { replacementRemedies, soonerEviction } from "./replacements.js";
-import { leaveCluster } from "./requests.js";
-import { ROOT_REMEDIES } from "./roots.js";
+import type { CauseFacts } from "../../base/metrics/cause-facts.ts";
+import type { Cause, CauseRow } from "../../base/metrics/causes.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { subjectText } from "../../base/words.ts";
+import type { Expiry } from "../../outages/diagnosis/expiry.ts";
+import type { Diagnosis, ExplainedWait, Root } from "../../outages/diagnosis/types.ts";
+import { CAUSE_REMEDIES } from "./causes.ts";
+import { damageOutageRemedies } from "./damage.ts";
+import { externalAdvice } from "./external.ts";
+import type { RunCauses } from "./quorum.ts";
+import { fix, listed, type Need, needOf, type Remedies, textOf, type Words } from "./remedy.ts";
+import { replacementRemedies, soonerEviction } from "./replacements.ts";
+import { leaveCluster } from "./requests.ts";
+import { ROOT_REMEDIES } from "./roots.ts";
 
 type Diagnosed = ExplainedWait &
   Pick<Diagnosis, "damage"> & { readonly cause?: Cause | CauseRow | undefined };

@@ -1,17 +1,17 @@
 /** Why a store has lost acknowledged writes, and the remedies. Unlike those of the other entries, their texts are sentences. */
 
-import { hasTrait } from "../../base/failures/failure-kinds.js";
-import { CAUSES, type ConditionRow } from "../../base/metrics/conditions.js";
-import type { DamageFacts } from "../../base/metrics/damage-facts.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { capitalised, listText, nameText } from "../../base/words.js";
-import type { DataStorage } from "../../cluster/applications/rules/model.js";
-import type { DiagnosedRun } from "../../outages/diagnosis/types.js";
-import type { StoreTraits, SyncStore } from "../../outages/store-traits.js";
-import { damageLossRemedies, worstDamage } from "./damage.js";
-import { quorumAdvice } from "./quorum.js";
-import { fix, notSimulated, type Remedies, textOf, worded } from "./remedy.js";
+import { hasTrait } from "../../base/failures/failure-kinds.ts";
+import { CAUSES, type ConditionRow } from "../../base/metrics/conditions.ts";
+import type { DamageFacts } from "../../base/metrics/damage-facts.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { capitalised, listText, nameText } from "../../base/words.ts";
+import type { DataStorage } from "../../cluster/applications/rules/model.ts";
+import type { DiagnosedRun } from "../../outages/diagnosis/types.ts";
+import type { StoreTraits, SyncStore } from "../../outages/store-traits.ts";
+import { damageLossRemedies, worstDamage } from "./damage.ts";
+import { quorumAdvice } from "./quorum.ts";
+import { fix, notSimulated, type Remedies, textOf, worded } from "./remedy.ts";
 
 type Loss = [sentence: string, remedies: Remedies];
 

@@ -1,6 +1,6 @@
 /** What to change if Kafka's partitions refuse writes. The run has calculated the remedy for the brokers that it lost. */
-import type { CauseFacts } from "../../base/metrics/cause-facts.js";
-import { fix, type Remedies, worded } from "./remedy.js";
+import type { CauseFacts } from "../../base/metrics/cause-facts.ts";
+import { fix, type Remedies, worded } from "./remedy.ts";
 
 /** The brokers' settings for their internal topics. */
 const FACTOR_SETTINGS = new Map([

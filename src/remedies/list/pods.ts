@@ -1,11 +1,11 @@
 /** The remedies for lost and evicted pods, which several causes share. */
-import type { CpuShortage } from "../../base/metrics/cause-facts.js";
-import { formatQuantity, fromMilli } from "../../base/units/quantity.js";
-import { budgetText, nameText, subjectText } from "../../base/words.js";
-import type { RunCauses } from "./quorum.js";
-import { fix, type Remedies, type Remedy, textOf, type Words, worded } from "./remedy.js";
-import { retry } from "./requests.js";
-import { longhornAdvice } from "./storage.js";
+import type { CpuShortage } from "../../base/metrics/cause-facts.ts";
+import { formatQuantity, fromMilli } from "../../base/units/quantity.ts";
+import { budgetText, nameText, subjectText } from "../../base/words.ts";
+import type { RunCauses } from "./quorum.ts";
+import { fix, type Remedies, type Remedy, textOf, type Words, worded } from "./remedy.ts";
+import { retry } from "./requests.ts";
+import { longhornAdvice } from "./storage.ts";
 
 export const SPREAD = "topologySpreadConstraints";
 

@@ -1,9 +1,9 @@
 /** The one source of advice on the places of a quorum's members, so that no remedy asks for a placement that cannot exist. */
-import type { PlacementCause } from "../../base/metrics/cause-facts.js";
-import type { Cause } from "../../base/metrics/causes.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { subjectText } from "../../base/words.js";
-import { fix, type Remedies, worded } from "./remedy.js";
+import type { PlacementCause } from "../../base/metrics/cause-facts.ts";
+import type { Cause } from "../../base/metrics/causes.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { subjectText } from "../../base/words.ts";
+import { fix, type Remedies, worded } from "./remedy.ts";
 
 /** The causes of all failed requests of the run. */
 export type RunCauses = readonly Pick<Cause, "object" | "facts">[];

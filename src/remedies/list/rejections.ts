@@ -1,10 +1,10 @@
 /** The advice for each reason for which the scheduler rejects a pod. Each is an imperative clause without a full stop. */
 
-import type { MissingClass, ReasonCode, SchedulerReason } from "../../base/metrics/pending-reasons.js";
-import { closestOf } from "../../base/spelling.js";
-import { CONTROL_PLANE_TAINTS } from "../../kube/api/well-known.js";
-import type { Binding } from "../../outages/diagnosis/binding.js";
-import { resourceOfPressure } from "../../outages/diagnosis/rejections.js";
+import type { MissingClass, ReasonCode, SchedulerReason } from "../../base/metrics/pending-reasons.ts";
+import { closestOf } from "../../base/spelling.ts";
+import { CONTROL_PLANE_TAINTS } from "../../kube/api/well-known.ts";
+import type { Binding } from "../../outages/diagnosis/binding.ts";
+import { resourceOfPressure } from "../../outages/diagnosis/rejections.ts";
 
 /** Every obstacle must be removed, so this returns "" if no general advice helps against one of them. */
 export function pendingAdvice(binding: Binding): string {

@@ -3,12 +3,12 @@
  * `--try-fixes` simulates (remedies/fixes). This folder imports no fix, so a report does not load the code that edits files.
  */
 
-import { present } from "../../base/assert.js";
-import type { CauseFacts, Safeguard } from "../../base/metrics/cause-facts.js";
-import type { CauseRow, Effect } from "../../base/metrics/causes.js";
-import type { ExplainedWait, Root } from "../../outages/diagnosis/types.js";
-import type { RunCauses } from "./quorum.js";
-import type { RiskNeed } from "./risks.js";
+import { present } from "../../base/assert.ts";
+import type { CauseFacts, Safeguard } from "../../base/metrics/cause-facts.ts";
+import type { CauseRow, Effect } from "../../base/metrics/causes.ts";
+import type { ExplainedWait, Root } from "../../outages/diagnosis/types.ts";
+import type { RunCauses } from "./quorum.ts";
+import type { RiskNeed } from "./risks.ts";
 
 /**
  * An outage can have several causes. Across their lists, settings and replicas come before shorter timers, which react to short

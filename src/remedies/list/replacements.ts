@@ -1,7 +1,7 @@
 /** The remedies for lost pods that are replaced too late, whether or not a request needs them. */
-import { subjectText } from "../../base/words.js";
-import type { Expiry } from "../../outages/diagnosis/expiry.js";
-import { fix, type Remedies } from "./remedy.js";
+import { subjectText } from "../../base/words.ts";
+import type { Expiry } from "../../outages/diagnosis/expiry.ts";
+import { fix, type Remedies } from "./remedy.ts";
 
 /** Returns the remedies for the step at which the replacement stood when its time ran out. */
 export function replacementRemedies({ object, step }: Pick<Expiry, "object" | "step">): Remedies {

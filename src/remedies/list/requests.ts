@@ -1,10 +1,10 @@
 /** The remedies for the path of a request: entry points, routing and retries. */
-import type { CauseFacts } from "../../base/metrics/cause-facts.js";
-import type { CauseRow } from "../../base/metrics/causes.js";
-import { secondsText } from "../../base/units/duration-text.js";
-import { MINUTE, SECOND } from "../../base/units/time.js";
-import type { Root } from "../../outages/diagnosis/types.js";
-import { type FixName, fix, type Remedies, unlessSet, type Words, worded } from "./remedy.js";
+import type { CauseFacts } from "../../base/metrics/cause-facts.ts";
+import type { CauseRow } from "../../base/metrics/causes.ts";
+import { secondsText } from "../../base/units/duration-text.ts";
+import { MINUTE, SECOND } from "../../base/units/time.ts";
+import type { Root } from "../../outages/diagnosis/types.ts";
+import { type FixName, fix, type Remedies, unlessSet, type Words, worded } from "./remedy.ts";
 
 /** A health check of the Service moves the users in about this time, so it does not help with a shorter outage. */
 const FAILOVER_US = 2 * MINUTE;

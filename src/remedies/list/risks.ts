@@ -1,7 +1,7 @@
 /** The remedies for a placement on which a failure has missed an objective. Those for the causes of that run follow them. */
-import { nameText } from "../../base/words.js";
-import type { ExposureKind, PlacementHistory, RepairedSite } from "../../outages/placement-kinds.js";
-import { fix, notSimulated, type Remedies, worded } from "./remedy.js";
+import { nameText } from "../../base/words.ts";
+import type { ExposureKind, PlacementHistory, RepairedSite } from "../../outages/placement-kinds.ts";
+import { fix, notSimulated, type Remedies, worded } from "./remedy.ts";
 
 /** For pods that have no node even before the failure. */
 export const PENDING_BEFORE_FAILURE: Remedies = [

@@ -1,15 +1,15 @@
 /** The remedies for each root of a diagnosis. A change that the scenario may already have goes through `unlessSet`. */
-import { NODE_RULE_TEXTS, type Recoveries, USUAL_RECOVERIES } from "../../base/metrics/cause-facts.js";
-import { percentText } from "../../base/metrics/metric-text.js";
-import { listText, nameText, subjectText } from "../../base/words.js";
-import { HIGHEST_USER_DEFINABLE_PRIORITY } from "../../kube/api/well-known.js";
-import type { RecoveryStep, Root } from "../../outages/diagnosis/types.js";
-import { LABEL_REGION } from "../../topology/topology.js";
-import { pendingPods } from "./capacity.js";
-import { CAUSE_REMEDIES } from "./causes.js";
-import { standbyRegionText } from "./external.js";
-import { protect, SPREAD, secondReplica, thenReplicate } from "./pods.js";
-import { etcdQuorum, moreMembersAdvice } from "./quorum.js";
+import { NODE_RULE_TEXTS, type Recoveries, USUAL_RECOVERIES } from "../../base/metrics/cause-facts.ts";
+import { percentText } from "../../base/metrics/metric-text.ts";
+import { listText, nameText, subjectText } from "../../base/words.ts";
+import { HIGHEST_USER_DEFINABLE_PRIORITY } from "../../kube/api/well-known.ts";
+import type { RecoveryStep, Root } from "../../outages/diagnosis/types.ts";
+import { LABEL_REGION } from "../../topology/topology.ts";
+import { pendingPods } from "./capacity.ts";
+import { CAUSE_REMEDIES } from "./causes.ts";
+import { standbyRegionText } from "./external.ts";
+import { protect, SPREAD, secondReplica, thenReplicate } from "./pods.ts";
+import { etcdQuorum, moreMembersAdvice } from "./quorum.ts";
 import {
   fix,
   notSimulated,
@@ -19,10 +19,10 @@ import {
   unlessSet,
   type Words,
   worded,
-} from "./remedy.js";
-import { keepLocal, moveUsers, retry } from "./requests.js";
-import { STATE_REMEDIES } from "./states.js";
-import { lateBinding } from "./storage.js";
+} from "./remedy.ts";
+import { keepLocal, moveUsers, retry } from "./requests.ts";
+import { STATE_REMEDIES } from "./states.ts";
+import { lateBinding } from "./storage.ts";
 
 const RECOVERY_STEPS: Readonly<Record<RecoveryStep, (object: string) => string>> = {
   promoteReplica: (object) => `promotes a replica of ${object}`,

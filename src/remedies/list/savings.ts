@@ -1,6 +1,6 @@
 /** The remedies for a plan that needs far more nodes than the requests of its pods do. */
-import { present } from "../../base/assert.js";
-import type { FixName } from "./remedy.js";
+import { present } from "../../base/assert.ts";
+import type { FixName } from "./remedy.ts";
 
 /** The fix for each reason why a plan needs further nodes. */
 export const SAVING_FIXES = {

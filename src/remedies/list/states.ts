@@ -1,14 +1,14 @@
 /** What to change, for each root of a bad state. These entries complete the table in roots.ts. */
 
-import type { CauseFacts, Shortage } from "../../base/metrics/cause-facts.js";
-import type { CauseName, DatabaseFacts } from "../../base/metrics/conditions.js";
-import type { Slowness } from "../../base/metrics/state-facts.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { bytesText, listText, subjectText } from "../../base/words.js";
-import type { StateRoot } from "../../outages/diagnosis/types.js";
-import { COMMIT_FIXES, commitAdvice } from "./commits.js";
-import { etcdQuorum } from "./quorum.js";
-import { fix, notSimulated, type Remedies, type Words, worded } from "./remedy.js";
+import type { CauseFacts, Shortage } from "../../base/metrics/cause-facts.ts";
+import type { CauseName, DatabaseFacts } from "../../base/metrics/conditions.ts";
+import type { Slowness } from "../../base/metrics/state-facts.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { bytesText, listText, subjectText } from "../../base/words.ts";
+import type { StateRoot } from "../../outages/diagnosis/types.ts";
+import { COMMIT_FIXES, commitAdvice } from "./commits.ts";
+import { etcdQuorum } from "./quorum.ts";
+import { fix, notSimulated, type Remedies, type Words, worded } from "./remedy.ts";
 
 type Entry<Kind> = (root: StateRoot & { readonly kind: Kind }, words: Words) => Remedies;
 

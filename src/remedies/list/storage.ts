@@ -1,9 +1,9 @@
 /** What to change if replicated storage fails. */
-import type { StoreTrait } from "../../base/metrics/cause-facts.js";
-import type { StorageFault } from "../../base/metrics/storage-faults.js";
-import { nameText } from "../../base/words.js";
-import type { Binding } from "../../outages/diagnosis/binding.js";
-import { fix, notSimulated, type Remedies } from "./remedy.js";
+import type { StoreTrait } from "../../base/metrics/cause-facts.ts";
+import type { StorageFault } from "../../base/metrics/storage-faults.ts";
+import { nameText } from "../../base/words.ts";
+import type { Binding } from "../../outages/diagnosis/binding.ts";
+import { fix, notSimulated, type Remedies } from "./remedy.ts";
 
 export function storageAdvice({ of, reason, witnessIn }: StorageFault, workload: string): Remedies {
   const storage = nameText(of);

@@ -1,8 +1,8 @@
 /** The remedies for a way back that stops at a step, or that leaves a store with less redundancy. Their texts are sentences. */
-import { nameText } from "../../base/words.js";
-import type { LostRedundancy } from "../../outages/placement-kinds.js";
-import type { FailureOutcome } from "../../outages/types.js";
-import { fix, notSimulated, type Remedy, type SimulatedRemedy } from "./remedy.js";
+import { nameText } from "../../base/words.ts";
+import type { LostRedundancy } from "../../outages/placement-kinds.ts";
+import type { FailureOutcome } from "../../outages/types.ts";
+import { fix, notSimulated, type Remedy, type SimulatedRemedy } from "./remedy.ts";
 
 /** Each of the remedies is needed. There are none if no step of the way back was refused. */
 export function stoppedWayBackRemedies({ timeline }: Pick<FailureOutcome, "timeline">): Remedy[] {

@@ -1,7 +1,7 @@
-import type { Fix } from "../../base/check/result.js";
-import { workloadSize } from "../../kube/rules/workload-kinds.js";
-import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
-import type { Manifests } from "./targets.js";
+import type { Fix } from "../../base/check/result.ts";
+import { workloadSize } from "../../kube/rules/workload-kinds.ts";
+import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.ts";
+import type { Manifests } from "./targets.ts";
 
 interface Version {
   readonly manifests: () => Manifests;

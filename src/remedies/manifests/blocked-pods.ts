@@ -1,11 +1,11 @@
 /** Finds the workloads that get no new pods while a Service is down, because it answers an admission webhook. */
-import type { BlockedPods } from "../../base/check/result.js";
-import { sortTexts } from "../../base/units/lists.js";
-import { listText, nameText } from "../../base/words.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { PodIndex } from "../../kube/rules/pod-index.js";
-import { podWebhooks } from "../../kube/rules/pod-webhooks.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
+import type { BlockedPods } from "../../base/check/result.ts";
+import { sortTexts } from "../../base/units/lists.ts";
+import { listText, nameText } from "../../base/words.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { PodIndex } from "../../kube/rules/pod-index.ts";
+import { podWebhooks } from "../../kube/rules/pod-webhooks.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
 
 /** The returned function takes the Services that are down. */
 export function blockedPodsFinder(

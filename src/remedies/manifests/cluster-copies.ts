@@ -5,10 +5,10 @@
  * For example, `web` has 1 replica in the west, 4 in the east, and none in a standby. The fix sees the western copy. Its second
  * replica reaches only that one, and its spread reaches all three.
  */
-import { isDeepEqual, mappingAt, valueAt } from "../../base/units/plain-data.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
-import { type Edit, editedObject, keyOfManifest, WrittenObjects } from "./edits.js";
+import { isDeepEqual, mappingAt, valueAt } from "../../base/units/plain-data.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.ts";
+import { type Edit, editedObject, keyOfManifest, WrittenObjects } from "./edits.ts";
 
 const REPLICA_FIELDS: readonly unknown[] = ["replicas", "minReplicas", "instances"];
 

@@ -1,8 +1,8 @@
 /** What the manifests suggest about the cluster that they are for. The results quote only the constants below. */
 
-import { isMapping, valueAt } from "../../base/units/plain-data.js";
-import { groupOf } from "../../kube/read/api-groups.js";
-import type { WrittenObjects } from "./edits.js";
+import { isMapping, valueAt } from "../../base/units/plain-data.ts";
+import { groupOf } from "../../kube/read/api-groups.ts";
+import type { WrittenObjects } from "./edits.ts";
 
 /** The classes that k3s, Longhorn, MicroK8s and OpenEBS create for the nodes' own disks. */
 const LOCAL_STORAGE_CLASSES = ["local-path", "longhorn", "microk8s-hostpath", "openebs-hostpath"];

@@ -6,13 +6,13 @@
  * with a store's settings, if its changed lines hold nothing but plain settings. `replicas: 1 # TODO: raise` is patched too, but
  * a line whose comment speaks of a credential is not.
  */
-import { valueAt } from "../../base/units/plain-data.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { reducedMetalLbObject } from "../../kube/read/reduce/address-announcers.js";
-import { reducedManifest } from "../../kube/read/reduce/reduce.js";
-import { COMMENT, type WrittenScalar, writtenScalars } from "../../kube/read/reduce/unread-text.js";
-import type { YamlPath } from "../../kube/read/yaml-document.js";
-import { lineAndColumn } from "../../kube/read/yaml-parts.js";
+import { valueAt } from "../../base/units/plain-data.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import { reducedMetalLbObject } from "../../kube/read/reduce/address-announcers.ts";
+import { reducedManifest } from "../../kube/read/reduce/reduce.ts";
+import { COMMENT, type WrittenScalar, writtenScalars } from "../../kube/read/reduce/unread-text.ts";
+import type { YamlPath } from "../../kube/read/yaml-document.ts";
+import { lineAndColumn } from "../../kube/read/yaml-parts.ts";
 
 /** The numbers of the lines that a patch must not show. They start at 1. */
 export interface PrivateLines {

@@ -3,12 +3,12 @@
  * kustomize patches and the edited files are derived from that result.
  */
 
-import { assert } from "../../base/assert.js";
-import type { Location } from "../../base/check/result.js";
-import { isMapping, valueAt, withValue } from "../../base/units/plain-data.js";
-import { groupOf } from "../../kube/read/api-groups.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
+import { assert } from "../../base/assert.ts";
+import type { Location } from "../../base/check/result.ts";
+import { isMapping, valueAt, withValue } from "../../base/units/plain-data.ts";
+import { groupOf } from "../../kube/read/api-groups.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.ts";
 
 /** An object is named by its `manifestKey`. Edits apply in order, so an index refers to the list as edited so far. */
 export type Edit = {

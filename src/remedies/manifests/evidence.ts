@@ -3,18 +3,18 @@
  * listens on its Service's port, so it cannot tell whether a fix that relies on this is safe.
  */
 
-import { isDeepEqual, valueAt } from "../../base/units/plain-data.js";
-import type { Container } from "../../kube/api/containers.js";
-import { resolveIntOrPercent } from "../../kube/api/int-or-percent.js";
-import type { ServicePort } from "../../kube/api/services.js";
-import { ANNOTATION_APPLICATION } from "../../kube/api/well-known.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { isMetricsPort, serviceClients } from "../../kube/rules/service-clients.js";
-import { workloadSize } from "../../kube/rules/workload-kinds.js";
-import { imageName } from "../../scenario/applications/data-stores.js";
-import type { Question } from "../safety.js";
-import { isInterchangeable, signOfLocalData } from "./replication.js";
-import { autoscalerOf, type FixTarget, servicesOf } from "./targets.js";
+import { isDeepEqual, valueAt } from "../../base/units/plain-data.ts";
+import type { Container } from "../../kube/api/containers.ts";
+import { resolveIntOrPercent } from "../../kube/api/int-or-percent.ts";
+import type { ServicePort } from "../../kube/api/services.ts";
+import { ANNOTATION_APPLICATION } from "../../kube/api/well-known.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import { isMetricsPort, serviceClients } from "../../kube/rules/service-clients.ts";
+import { workloadSize } from "../../kube/rules/workload-kinds.ts";
+import { imageName } from "../../scenario/applications/data-stores.ts";
+import type { Question } from "../safety.ts";
+import { isInterchangeable, signOfLocalData } from "./replication.ts";
+import { autoscalerOf, type FixTarget, servicesOf } from "./targets.ts";
 
 /** Programs that start work by the clock, so that two of them do it twice. Charts often give them a web server's ports. */
 const TIMED_WORK = /(?:^|[^a-z])(celerybeat|beat|scheduler|cron|crond|clockwork|singleton)(?:$|[^a-z])/i;

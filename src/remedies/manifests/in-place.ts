@@ -1,17 +1,17 @@
 /** Applies edits to the user's own YAML and JSON files. The caller reads and writes the files. */
 
-import { isDeepEqual, textAt, valueAt, withValue } from "../../base/units/plain-data.js";
-import { decodeText, encodeLike } from "../../base/units/text.js";
-import { spliceJson } from "../../kube/read/json-splice.js";
-import { formatProblem, Problems } from "../../kube/read/problems.js";
-import { isEncryptedDocument } from "../../kube/read/sops.js";
-import { undecodedError } from "../../kube/read/undecoded.js";
-import type { YamlDocument } from "../../kube/read/yaml-document.js";
-import { blockLines } from "../../kube/read/yaml-layout.js";
-import { lineAndColumn, splitDocuments } from "../../kube/read/yaml-parts.js";
-import { readManifestYaml, readYaml } from "../../kube/read/yaml-reader.js";
-import { type SpliceOptions, spliceYaml } from "../../kube/read/yaml-splice.js";
-import { type Edit, type EditedDocument, editDocuments, editedObject, WrittenObjects } from "./edits.js";
+import { isDeepEqual, textAt, valueAt, withValue } from "../../base/units/plain-data.ts";
+import { decodeText, encodeLike } from "../../base/units/text.ts";
+import { spliceJson } from "../../kube/read/json-splice.ts";
+import { formatProblem, Problems } from "../../kube/read/problems.ts";
+import { isEncryptedDocument } from "../../kube/read/sops.ts";
+import { undecodedError } from "../../kube/read/undecoded.ts";
+import type { YamlDocument } from "../../kube/read/yaml-document.ts";
+import { blockLines } from "../../kube/read/yaml-layout.ts";
+import { lineAndColumn, splitDocuments } from "../../kube/read/yaml-parts.ts";
+import { readManifestYaml, readYaml } from "../../kube/read/yaml-reader.ts";
+import { type SpliceOptions, spliceYaml } from "../../kube/read/yaml-splice.ts";
+import { type Edit, type EditedDocument, editDocuments, editedObject, WrittenObjects } from "./edits.ts";
 
 export interface EditedFile {
   readonly path: string;

@@ -1,7 +1,7 @@
 /** What suggests that a pod needs the very node to which it is pinned. The simulation would run it on any other. */
-import { valueAt } from "../../base/units/plain-data.js";
-import { hostPathsOf } from "./replication.js";
-import type { FixTarget } from "./targets.js";
+import { valueAt } from "../../base/units/plain-data.ts";
+import { hostPathsOf } from "./replication.ts";
+import type { FixTarget } from "./targets.ts";
 
 /** Every node has these files. They include the sockets of the container runtime and of the usual monitoring agents. */
 const ON_EVERY_NODE = [

@@ -1,7 +1,7 @@
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { controllerOf, missingControllers } from "../../kube/rules/snapshot/controllers.js";
-import { topControllers } from "../../kube/rules/snapshot/workloads.js";
-import { managedBy, subjectOf } from "../../kube/rules/workload-kinds.js";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { controllerOf, missingControllers } from "../../kube/rules/snapshot/controllers.ts";
+import { topControllers } from "../../kube/rules/snapshot/workloads.ts";
+import { managedBy, subjectOf } from "../../kube/rules/workload-kinds.ts";
 
 /** Returns a function that finds an object's topmost controller, even if the input lacks it, or else the object. */
 export function ownerObjectFinder(

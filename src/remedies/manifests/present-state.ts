@@ -1,15 +1,15 @@
 /** Finds the pods of a snapshot that do not serve now, and stay so. */
 
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { NOT_READY, type PodFault, UNSCHEDULABLE } from "../../kube/api/pod-faults.js";
-import { isTerminal, type Pod } from "../../kube/api/pods.js";
-import { compileMatchLabels } from "../../kube/api/selectors.js";
-import type { Service } from "../../kube/api/services.js";
-import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
-import { isHealthy, presentState } from "../../kube/rules/snapshot/present-state.js";
-import { isScalable, managedBy, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { blockedPodsFinder } from "./blocked-pods.js";
-import { ownerObjectFinder } from "./owners.js";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { NOT_READY, type PodFault, UNSCHEDULABLE } from "../../kube/api/pod-faults.ts";
+import { isTerminal, type Pod } from "../../kube/api/pods.ts";
+import { compileMatchLabels } from "../../kube/api/selectors.ts";
+import type { Service } from "../../kube/api/services.ts";
+import { controllerOf } from "../../kube/rules/snapshot/controllers.ts";
+import { isHealthy, presentState } from "../../kube/rules/snapshot/present-state.ts";
+import { isScalable, managedBy, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { blockedPodsFinder } from "./blocked-pods.ts";
+import { ownerObjectFinder } from "./owners.ts";
 
 /** The reason of a pod that only its node keeps from serving. */
 export const NODE_NOT_READY = "NodeNotReady";

@@ -3,16 +3,16 @@
  * interchangeable, so it would "prove" that two unrelated copies of a database are highly available.
  */
 
-import { valueAt } from "../../base/units/plain-data.js";
-import { ROLES, type Role } from "../../cluster/applications/rules/model.js";
-import type { AccessMode } from "../../kube/api/storage.js";
-import { ANNOTATION_APPLICATION } from "../../kube/api/well-known.js";
-import { subjectOf, workloadSize } from "../../kube/rules/workload-kinds.js";
-import { dataStoreKind, dataStoreOf, imageName } from "../../scenario/applications/data-stores.js";
-import type { FoundApplication } from "../../scenario/applications/detect.js";
-import { entryFor } from "../../scenario/applications/detect.js";
-import { type Question, questionFor } from "../safety.js";
-import { type FixTarget, servicesOf } from "./targets.js";
+import { valueAt } from "../../base/units/plain-data.ts";
+import { ROLES, type Role } from "../../cluster/applications/rules/model.ts";
+import type { AccessMode } from "../../kube/api/storage.ts";
+import { ANNOTATION_APPLICATION } from "../../kube/api/well-known.ts";
+import { subjectOf, workloadSize } from "../../kube/rules/workload-kinds.ts";
+import { dataStoreKind, dataStoreOf, imageName } from "../../scenario/applications/data-stores.ts";
+import type { FoundApplication } from "../../scenario/applications/detect.ts";
+import { entryFor } from "../../scenario/applications/detect.ts";
+import { type Question, questionFor } from "../safety.ts";
+import { type FixTarget, servicesOf } from "./targets.ts";
 
 /** Programs that store nothing durable, but that run as one instance unless they are configured for more. */
 const SINGLE_INSTANCE = /^(dex|external-dns|prometheus-operator)$/;

@@ -6,15 +6,15 @@
  * For example, `pullPolicy: IfNotPresent` and `replicaCount: 2` are shown. `dsn: postgres://app:s3cret@db` is not, and neither is
  * `password: web`, although a Deployment has that name.
  */
-import { textAt } from "../../base/units/plain-data.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { Problems } from "../../kube/read/problems.js";
-import { reducedManifest } from "../../kube/read/reduce/reduce.js";
-import type { YamlPath } from "../../kube/read/yaml-document.js";
-import { lineAndColumn, splitDocuments } from "../../kube/read/yaml-parts.js";
-import { readManifestYaml } from "../../kube/read/yaml-reader.js";
-import { scalarSpans } from "../../kube/read/yaml-spans.js";
-import { type PrivateLines, privateComments, privateLines, wordsOf } from "./credentials.js";
+import { textAt } from "../../base/units/plain-data.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { reducedManifest } from "../../kube/read/reduce/reduce.ts";
+import type { YamlPath } from "../../kube/read/yaml-document.ts";
+import { lineAndColumn, splitDocuments } from "../../kube/read/yaml-parts.ts";
+import { readManifestYaml } from "../../kube/read/yaml-reader.ts";
+import { scalarSpans } from "../../kube/read/yaml-spans.ts";
+import { type PrivateLines, privateComments, privateLines, wordsOf } from "./credentials.ts";
 
 /** It does not match the `key` of a toleration or a selector, `topologyKey` or `matchLabelKeys`. */
 const CREDENTIAL_NAME = /auth|credential|pass|pwd|secret|token|(?<!^|topology|matchLabel)key/i;

@@ -1,38 +1,38 @@
 /** Connects a simulated workload with the objects that the user wrote for it, so that a remedy can edit them. */
 
-import { valueAt } from "../../base/units/plain-data.js";
-import type { HorizontalPodAutoscaler } from "../../kube/api/autoscaling.js";
-import type { PodDisruptionBudget } from "../../kube/api/disruptions.js";
-import type { MeshProxy } from "../../kube/api/meshes.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { PodFault } from "../../kube/api/pod-faults.js";
-import type { PodSpec } from "../../kube/api/pods.js";
-import { compileLabelSelector, compileMatchLabels } from "../../kube/api/selectors.js";
-import type { Service } from "../../kube/api/services.js";
-import { ANNOTATION_OPERATOR } from "../../kube/api/well-known.js";
-import type { WorkloadObject } from "../../kube/api/workloads.js";
-import { groupOf } from "../../kube/read/api-groups.js";
-import { type InjectionOptions, meshIn, withMeshProxies } from "../../kube/read/mesh-proxies.js";
-import { type FieldPaths, WORKLOAD_PATHS } from "../../kube/read/operators/field-paths.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { OPERATORS, operatorId } from "../../kube/read/operators/registry.js";
-import { PodConfiguration } from "../../kube/read/pod-configuration.js";
-import type { YamlDocument } from "../../kube/read/yaml-document.js";
-import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
-import { withPodAdditions } from "../../kube/rules/snapshot/pod-additions.js";
-import { presentState } from "../../kube/rules/snapshot/present-state.js";
+import { valueAt } from "../../base/units/plain-data.ts";
+import type { HorizontalPodAutoscaler } from "../../kube/api/autoscaling.ts";
+import type { PodDisruptionBudget } from "../../kube/api/disruptions.ts";
+import type { MeshProxy } from "../../kube/api/meshes.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { PodFault } from "../../kube/api/pod-faults.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
+import { compileLabelSelector, compileMatchLabels } from "../../kube/api/selectors.ts";
+import type { Service } from "../../kube/api/services.ts";
+import { ANNOTATION_OPERATOR } from "../../kube/api/well-known.ts";
+import type { WorkloadObject } from "../../kube/api/workloads.ts";
+import { groupOf } from "../../kube/read/api-groups.ts";
+import { type InjectionOptions, meshIn, withMeshProxies } from "../../kube/read/mesh-proxies.ts";
+import { type FieldPaths, WORKLOAD_PATHS } from "../../kube/read/operators/field-paths.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import { OPERATORS, operatorId } from "../../kube/read/operators/registry.ts";
+import { PodConfiguration } from "../../kube/read/pod-configuration.ts";
+import type { YamlDocument } from "../../kube/read/yaml-document.ts";
+import { controllerOf } from "../../kube/rules/snapshot/controllers.ts";
+import { withPodAdditions } from "../../kube/rules/snapshot/pod-additions.ts";
+import { presentState } from "../../kube/rules/snapshot/present-state.ts";
 import {
   isWorkload,
   podSpecOf,
   scaleTargetOf,
   subjectOf,
   WORKLOAD_KINDS,
-} from "../../kube/rules/workload-kinds.js";
-import type { FoundApplications } from "../../scenario/applications/find.js";
-import type { ClusterFacts } from "../../scenario/init/facts.js";
-import { manifestKey, type WrittenObject, WrittenObjects } from "./edits.js";
-import { ownerFinder } from "./owners.js";
-import { frozenWorkloads } from "./present-state.js";
+} from "../../kube/rules/workload-kinds.ts";
+import type { FoundApplications } from "../../scenario/applications/find.ts";
+import type { ClusterFacts } from "../../scenario/init/facts.ts";
+import { manifestKey, type WrittenObject, WrittenObjects } from "./edits.ts";
+import { ownerFinder } from "./owners.ts";
+import { frozenWorkloads } from "./present-state.ts";
 
 export interface FixTarget {
   readonly workload: WorkloadObject;

@@ -1,12 +1,12 @@
 /** Edits build on each other. Changes have the same result but do not, so that a patch can leave out any of them. */
-import { present } from "../../base/assert.js";
-import { isDeepEqual, isMapping, isReordered, valueAt } from "../../base/units/plain-data.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import type { YamlPath } from "../../kube/read/yaml-document.js";
-import { isFilledCollection } from "../../kube/read/yaml-layout.js";
-import { ORDERED_KEY } from "../../scenario/extends/overrides.js";
-import type { EditedFiles } from "../fixes/files.js";
-import { type Edit, WrittenObjects } from "../manifests/edits.js";
+import { present } from "../../base/assert.ts";
+import { isDeepEqual, isMapping, isReordered, valueAt } from "../../base/units/plain-data.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import type { YamlPath } from "../../kube/read/yaml-document.ts";
+import { isFilledCollection } from "../../kube/read/yaml-layout.ts";
+import { ORDERED_KEY } from "../../scenario/extends/overrides.ts";
+import type { EditedFiles } from "../fixes/files.ts";
+import { type Edit, WrittenObjects } from "../manifests/edits.ts";
 
 export interface Change {
   readonly edit: Edit;

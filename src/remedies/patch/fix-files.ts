@@ -1,11 +1,11 @@
 /** Turns the edits that a search has simulated into a scenario, and into a patch for the user's own files. */
-import type { EditedFiles } from "../fixes/files.js";
-import type { DescribedEdit, Solution } from "../improvements/types.js";
-import { type Change, changesOf } from "./changes.js";
-import { type FixedScenario, fixedScenario } from "./fixed-scenario.js";
-import { patchOf, type Refusal, type SourcePatch } from "./patch.js";
-import { withLoadComments, withSameWork } from "./same-work.js";
-import type { Patch } from "./unified-diff.js";
+import type { EditedFiles } from "../fixes/files.ts";
+import type { DescribedEdit, Solution } from "../improvements/types.ts";
+import { type Change, changesOf } from "./changes.ts";
+import { type FixedScenario, fixedScenario } from "./fixed-scenario.ts";
+import { patchOf, type Refusal, type SourcePatch } from "./patch.ts";
+import { withLoadComments, withSameWork } from "./same-work.ts";
+import type { Patch } from "./unified-diff.ts";
 
 export interface FixFiles extends FixedScenario, FixPatch {}
 

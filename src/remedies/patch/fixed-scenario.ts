@@ -3,21 +3,21 @@
  * The copies are reduced, because manifests can hold credentials. They can therefore lack a fact that the simulation
  * took from a variable or a ConfigMap, so the model is compiled again and compared.
  */
-import { present } from "../../base/assert.js";
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import { isPiped } from "../../experiments/input/files.js";
-import { comparableModel, modelOfCopy } from "../../experiments/input/incomplete-copies.js";
-import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
-import { portableScenario } from "../../experiments/input/scenario-file.js";
-import { inlineCopies, manifestInputs } from "../../experiments/input/written-manifests.js";
-import type { PortableScenario } from "../../experiments/results/portable-scenario.js";
-import { topologyTermsOf } from "../../scenario/aliases.js";
-import { relativePath } from "../../scenario/paths.js";
-import { withPoolCount } from "../../scenario/pool-counts.js";
-import { renderingOf } from "../../scenario/rendered-sources.js";
-import { type Scenario, type ScenarioSpec, scenarioSchema } from "../../scenario/schema/scenario.js";
-import type { EditedFiles } from "../fixes/files.js";
-import { applyEdits } from "../manifests/edits.js";
+import { present } from "../../base/assert.ts";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import { isPiped } from "../../experiments/input/files.ts";
+import { comparableModel, modelOfCopy } from "../../experiments/input/incomplete-copies.ts";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.ts";
+import { portableScenario } from "../../experiments/input/scenario-file.ts";
+import { inlineCopies, manifestInputs } from "../../experiments/input/written-manifests.ts";
+import type { PortableScenario } from "../../experiments/results/portable-scenario.ts";
+import { topologyTermsOf } from "../../scenario/aliases.ts";
+import { relativePath } from "../../scenario/paths.ts";
+import { withPoolCount } from "../../scenario/pool-counts.ts";
+import { renderingOf } from "../../scenario/rendered-sources.ts";
+import { type Scenario, type ScenarioSpec, scenarioSchema } from "../../scenario/schema/scenario.ts";
+import type { EditedFiles } from "../fixes/files.ts";
+import { applyEdits } from "../manifests/edits.ts";
 
 export interface FixedScenario {
   readonly scenario: PortableScenario;

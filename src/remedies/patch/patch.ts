@@ -1,20 +1,20 @@
 /** Writes changes into the texts of the user's files, and reads the texts again to check that they hold exactly those. */
-import { isDeepEqual, mappingAt, valueAt } from "../../base/units/plain-data.js";
-import { decodeText, isUtf16 } from "../../base/units/text.js";
-import { fileOnDisk, isPiped, pathOnDisk, withTexts } from "../../experiments/input/files.js";
-import { Problems } from "../../kube/read/problems.js";
-import { REDUCED_NOTICE } from "../../kube/read/reduce/reduce.js";
-import type { YamlDocument } from "../../kube/read/yaml-document.js";
-import { ORDERED_KEY, overrideFor } from "../../scenario/extends/overrides.js";
-import { inheritedSpec, withBases } from "../../scenario/extends/resolve.js";
-import { readOnlyDocument } from "../../scenario/only-document.js";
-import type { EditedFiles } from "../fixes/files.js";
-import { editedTexts, type PrivateLines, privateLines } from "../manifests/credentials.js";
-import { type Edit, editDocuments, keyOfManifest } from "../manifests/edits.js";
-import { type EditedFile, editInPlace } from "../manifests/in-place.js";
-import { itemsAt } from "../workloads/remedy.js";
-import type { Change } from "./changes.js";
-import { type Patch, unifiedDiff } from "./unified-diff.js";
+import { isDeepEqual, mappingAt, valueAt } from "../../base/units/plain-data.ts";
+import { decodeText, isUtf16 } from "../../base/units/text.ts";
+import { fileOnDisk, isPiped, pathOnDisk, withTexts } from "../../experiments/input/files.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { REDUCED_NOTICE } from "../../kube/read/reduce/reduce.ts";
+import type { YamlDocument } from "../../kube/read/yaml-document.ts";
+import { ORDERED_KEY, overrideFor } from "../../scenario/extends/overrides.ts";
+import { inheritedSpec, withBases } from "../../scenario/extends/resolve.ts";
+import { readOnlyDocument } from "../../scenario/only-document.ts";
+import type { EditedFiles } from "../fixes/files.ts";
+import { editedTexts, type PrivateLines, privateLines } from "../manifests/credentials.ts";
+import { type Edit, editDocuments, keyOfManifest } from "../manifests/edits.ts";
+import { type EditedFile, editInPlace } from "../manifests/in-place.ts";
+import { itemsAt } from "../workloads/remedy.ts";
+import type { Change } from "./changes.ts";
+import { type Patch, unifiedDiff } from "./unified-diff.ts";
 
 export interface Refusal {
   readonly reason: string;

@@ -2,18 +2,18 @@
  * `busy` refers to the replicas that a file has. The search keeps the total work of the original, but a patched file
  * would make nine pods as busy as its six were. The patch therefore gives such a workload its CPU time per request.
  */
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import { decodeText, encodeLike } from "../../base/units/text.js";
-import { withFields } from "../../experiments/input/derived-scenario.js";
-import { readFullYaml, YamlLocator } from "../../kube/read/yaml.js";
-import { entriesFor, hasBusy, specificity } from "../../scenario/busy/calibration.js";
-import { compile, withExplicitLoad } from "../../scenario/compile/compile.js";
-import type { ScenarioFile } from "../../scenario/scenario.js";
-import type { RequestCostInput } from "../../scenario/schema/load.js";
-import type { EditedFiles } from "../fixes/files.js";
-import type { EditedFile } from "../manifests/in-place.js";
-import { itemsAt } from "../workloads/remedy.js";
-import { withEditedManifests } from "./fixed-scenario.js";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import { decodeText, encodeLike } from "../../base/units/text.ts";
+import { withFields } from "../../experiments/input/derived-scenario.ts";
+import { readFullYaml, YamlLocator } from "../../kube/read/yaml.ts";
+import { entriesFor, hasBusy, specificity } from "../../scenario/busy/calibration.ts";
+import { compile, withExplicitLoad } from "../../scenario/compile/compile.ts";
+import type { ScenarioFile } from "../../scenario/scenario.ts";
+import type { RequestCostInput } from "../../scenario/schema/load.ts";
+import type { EditedFiles } from "../fixes/files.ts";
+import type { EditedFile } from "../manifests/in-place.ts";
+import { itemsAt } from "../workloads/remedy.ts";
+import { withEditedManifests } from "./fixed-scenario.ts";
 
 const LOAD = ["spec", "workload", "load"];
 const COMMENT = "# cpu replaces busy, so that the new replicas share the same total work";

@@ -3,12 +3,12 @@
  * the repository, and silently skip them in a subfolder. Without that line, they start at the working folder.
  */
 import { applyPatch, createTwoFilesPatch, diffArrays, FILE_HEADERS_ONLY, parsePatch } from "diff";
-import { present } from "../../base/assert.js";
-import { decodeText, markedEncoding } from "../../base/units/text.js";
-import { COMMENT } from "../../kube/read/reduce/unread-text.js";
-import type { TextFile } from "../../kube/read/texts.js";
-import type { PrivateLines } from "../manifests/credentials.js";
-import type { EditedFile } from "../manifests/in-place.js";
+import { present } from "../../base/assert.ts";
+import { decodeText, markedEncoding } from "../../base/units/text.ts";
+import { COMMENT } from "../../kube/read/reduce/unread-text.ts";
+import type { TextFile } from "../../kube/read/texts.ts";
+import type { PrivateLines } from "../manifests/credentials.ts";
+import type { EditedFile } from "../manifests/in-place.ts";
 
 export interface Patch {
   readonly text: string;

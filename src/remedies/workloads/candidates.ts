@@ -1,12 +1,12 @@
 /** The alternatives of each fix that edits one workload's manifest, from the smallest change to the largest. */
 
-import { faultText } from "../../kube/api/pod-faults.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { FixName } from "../list/remedy.js";
-import { changesPods } from "../manifests/edits.js";
-import { questionAboutRestart } from "../manifests/replication.js";
-import type { FixTarget } from "../manifests/targets.js";
-import { distinctQuestions, type Question } from "../safety.js";
+import { faultText } from "../../kube/api/pod-faults.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { FixName } from "../list/remedy.ts";
+import { changesPods } from "../manifests/edits.ts";
+import { questionAboutRestart } from "../manifests/replication.ts";
+import type { FixTarget } from "../manifests/targets.ts";
+import { distinctQuestions, type Question } from "../safety.ts";
 import {
   evictUnhealthy,
   oneAtATime,
@@ -14,7 +14,7 @@ import {
   replaceOneWithoutSurge,
   stopFirst,
   surgeFirst,
-} from "./disruptions.js";
+} from "./disruptions.ts";
 import {
   dropMinDomains,
   honorTaints,
@@ -24,10 +24,10 @@ import {
   requireSpreadOverNodes,
   spreadAllMembers,
   unpin,
-} from "./placement.js";
-import { preStopSleep, readinessProbe, shorterTolerations } from "./pods.js";
-import type { ClusterTraits, Obstacle, Remedy, RemedyStep } from "./remedy.js";
-import { oddMembers, oneMoreReplica, secondReplica, thirdReplica } from "./replicas.js";
+} from "./placement.ts";
+import { preStopSleep, readinessProbe, shorterTolerations } from "./pods.ts";
+import type { ClusterTraits, Obstacle, Remedy, RemedyStep } from "./remedy.ts";
+import { oddMembers, oneMoreReplica, secondReplica, thirdReplica } from "./replicas.ts";
 
 /** Remedies that are tried together. The first one must apply, and the others are added if they do. */
 export type RemedyCombination = readonly [Remedy, ...Remedy[]];

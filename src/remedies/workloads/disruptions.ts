@@ -1,29 +1,29 @@
 /** Remedies for planned changes: disruption budgets for drains, and strategies for rollouts. */
 
-import { valueAt } from "../../base/units/plain-data.js";
-import type { PodDisruptionBudget } from "../../kube/api/disruptions.js";
-import { type IntOrPercent, resolveIntOrPercent } from "../../kube/api/int-or-percent.js";
-import { compileLabelSelector } from "../../kube/api/selectors.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { allowedDisruptions } from "../../kube/rules/disruption-budgets.js";
-import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
-import { isScalable, isWorkload, workloadSize } from "../../kube/rules/workload-kinds.js";
-import { keyOfManifest } from "../manifests/edits.js";
+import { valueAt } from "../../base/units/plain-data.ts";
+import type { PodDisruptionBudget } from "../../kube/api/disruptions.ts";
+import { type IntOrPercent, resolveIntOrPercent } from "../../kube/api/int-or-percent.ts";
+import { compileLabelSelector } from "../../kube/api/selectors.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import { allowedDisruptions } from "../../kube/rules/disruption-budgets.ts";
+import { controllerOf } from "../../kube/rules/snapshot/controllers.ts";
+import { isScalable, isWorkload, workloadSize } from "../../kube/rules/workload-kinds.ts";
+import { keyOfManifest } from "../manifests/edits.ts";
 import {
   DECLARE_INTERCHANGEABLE,
   hasOwnReadinessProbe,
   questionAboutSecondPod,
-} from "../manifests/evidence.js";
+} from "../manifests/evidence.ts";
 import {
   holdsData,
   isInterchangeable,
   votersOf,
   whyNoOverlap,
   whyVolumeIsExclusive,
-} from "../manifests/replication.js";
-import { autoscalerOf, type FixTarget, writtenBeside } from "../manifests/targets.js";
-import { type Question, questionFor } from "../safety.js";
-import { ifChanged, type Remedy, type RemedyStep, selectorOf, setMembers } from "./remedy.js";
+} from "../manifests/replication.ts";
+import { autoscalerOf, type FixTarget, writtenBeside } from "../manifests/targets.ts";
+import { type Question, questionFor } from "../safety.ts";
+import { ifChanged, type Remedy, type RemedyStep, selectorOf, setMembers } from "./remedy.ts";
 
 /** Lets a drain evict one pod at a time, through the existing budget or a new one. */
 export const oneAtATime: Remedy = (target) => {

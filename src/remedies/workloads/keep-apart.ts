@@ -1,18 +1,18 @@
 /** The remedies for pods that one failure takes together. */
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import { listText } from "../../base/words.js";
-import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../kube/api/well-known.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { LABEL_RACK } from "../../topology/topology.js";
-import type { FixTarget } from "../manifests/targets.js";
-import { ifChanged, itemsAt, type Remedy, selectorOf, setMembers } from "./remedy.js";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import { listText } from "../../base/words.ts";
+import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../kube/api/well-known.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import { LABEL_RACK } from "../../topology/topology.ts";
+import type { FixTarget } from "../manifests/targets.ts";
+import { ifChanged, itemsAt, type Remedy, selectorOf, setMembers } from "./remedy.ts";
 import {
   isRequired,
   questionAboutSpread,
   type Spread,
   selectsItself,
   withConstraint,
-} from "./spread-constraints.js";
+} from "./spread-constraints.ts";
 
 const DOMAINS: Readonly<Record<string, string>> = {
   [LABEL_REGION]: "regions",

@@ -1,11 +1,11 @@
 /** Makes the proxy of a mesh outlive a preStop sleep. Once the proxy has exited, no request reaches the application. */
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import { SECOND } from "../../base/units/time.js";
-import { ISTIO_PROXY_CONFIG, MESHES } from "../../kube/api/meshes.js";
-import { parsedProxyConfig } from "../../kube/read/proxy-config.js";
-import { writeYaml } from "../../kube/read/yaml.js";
-import type { FixTarget } from "../manifests/targets.js";
-import { type RemedyStep, setMembers } from "./remedy.js";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { ISTIO_PROXY_CONFIG, MESHES } from "../../kube/api/meshes.ts";
+import { parsedProxyConfig } from "../../kube/read/proxy-config.ts";
+import { writeYaml } from "../../kube/read/yaml.ts";
+import type { FixTarget } from "../manifests/targets.ts";
+import { type RemedyStep, setMembers } from "./remedy.ts";
 
 /** The time for the requests that are in progress when the sleep ends. */
 const MARGIN_SECONDS = 5;

@@ -1,22 +1,22 @@
 /** Remedies that change where pods may run. */
 
-import { isMapping, valueAt } from "../../base/units/plain-data.js";
-import type { TopologySpreadConstraint } from "../../kube/api/affinity.js";
-import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE, LABEL_ZONE_BETA } from "../../kube/api/well-known.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { workloadSize } from "../../kube/rules/workload-kinds.js";
-import { signOfSelfHosting } from "../manifests/cluster-signs.js";
-import { tieToNode } from "../manifests/node-ties.js";
+import { isMapping, valueAt } from "../../base/units/plain-data.ts";
+import type { TopologySpreadConstraint } from "../../kube/api/affinity.ts";
+import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE, LABEL_ZONE_BETA } from "../../kube/api/well-known.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import { workloadSize } from "../../kube/rules/workload-kinds.ts";
+import { signOfSelfHosting } from "../manifests/cluster-signs.ts";
+import { tieToNode } from "../manifests/node-ties.ts";
 import {
   applicationOf,
   hasClaimTemplate,
   holdsData,
   whyVolumeIsExclusive,
-} from "../manifests/replication.js";
-import type { FixTarget } from "../manifests/targets.js";
-import { type Question, questionFor } from "../safety.js";
-import { constraintsOf, isSeparatedBy, keepApart } from "./keep-apart.js";
-import { type ClusterTraits, ifChanged, itemsAt, orNothing, type Remedy, setMembers } from "./remedy.js";
+} from "../manifests/replication.ts";
+import type { FixTarget } from "../manifests/targets.ts";
+import { type Question, questionFor } from "../safety.ts";
+import { constraintsOf, isSeparatedBy, keepApart } from "./keep-apart.ts";
+import { type ClusterTraits, ifChanged, itemsAt, orNothing, type Remedy, setMembers } from "./remedy.ts";
 import {
   isRequired,
   type Spread,
@@ -24,7 +24,7 @@ import {
   selectsItself,
   votingWorkloadsOf,
   withConstraint,
-} from "./spread-constraints.js";
+} from "./spread-constraints.ts";
 
 const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
 const PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution";

@@ -1,16 +1,16 @@
 /** Remedies that change how a pod starts, stops and is evicted. */
 
-import { valueAt } from "../../base/units/plain-data.js";
-import { preStopSeconds } from "../../kube/api/pods.js";
-import { TAINT_NOT_READY, TAINT_UNREACHABLE } from "../../kube/api/well-known.js";
-import { removedVersionIn } from "../manifests/cluster-signs.js";
-import { type Edit, keyOfManifest } from "../manifests/edits.js";
-import { addedProbe, questionAboutOverlap, questionAboutPort, servedPorts } from "../manifests/evidence.js";
-import { holdsData, whyVolumeIsExclusive } from "../manifests/replication.js";
-import type { FixTarget } from "../manifests/targets.js";
-import { type Question, questionFor } from "../safety.js";
-import { longerProxyDrain } from "./mesh-proxy.js";
-import { itemsAt, type Remedy, setMembers, TOLERATION_SECONDS } from "./remedy.js";
+import { valueAt } from "../../base/units/plain-data.ts";
+import { preStopSeconds } from "../../kube/api/pods.ts";
+import { TAINT_NOT_READY, TAINT_UNREACHABLE } from "../../kube/api/well-known.ts";
+import { removedVersionIn } from "../manifests/cluster-signs.ts";
+import { type Edit, keyOfManifest } from "../manifests/edits.ts";
+import { addedProbe, questionAboutOverlap, questionAboutPort, servedPorts } from "../manifests/evidence.ts";
+import { holdsData, whyVolumeIsExclusive } from "../manifests/replication.ts";
+import type { FixTarget } from "../manifests/targets.ts";
+import { type Question, questionFor } from "../safety.ts";
+import { longerProxyDrain } from "./mesh-proxy.ts";
+import { itemsAt, type Remedy, setMembers, TOLERATION_SECONDS } from "./remedy.ts";
 
 /** A grace period is extended if the hook would leave the application less than this to shut down. */
 const SHUTDOWN_SECONDS_MIN = 20;

@@ -1,8 +1,8 @@
 /** Remedies that rank a workload relative to the PriorityClasses that the manifests have. */
-import { valueAt } from "../../base/units/plain-data.js";
-import { type Edit, keyOfManifest } from "../manifests/edits.js";
-import type { FixTarget } from "../manifests/targets.js";
-import { type Remedy, setMembers } from "./remedy.js";
+import { valueAt } from "../../base/units/plain-data.ts";
+import { type Edit, keyOfManifest } from "../manifests/edits.ts";
+import type { FixTarget } from "../manifests/targets.ts";
+import { type Remedy, setMembers } from "./remedy.ts";
 
 export interface WrittenClass {
   readonly name: string;

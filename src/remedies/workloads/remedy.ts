@@ -1,13 +1,13 @@
 /** What all remedies have in common. A remedy is a pure function from a workload to the edits that might help it. */
 
-import { isDeepEqual, valueAt } from "../../base/units/plain-data.js";
-import type { LabelSelector } from "../../kube/api/metadata.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import type { YamlPath } from "../../kube/read/yaml-document.js";
-import type { ClusterFacts } from "../../scenario/init/facts.js";
-import type { Edit, WrittenObject } from "../manifests/edits.js";
-import type { FixTarget } from "../manifests/targets.js";
-import type { Question } from "../safety.js";
+import { isDeepEqual, valueAt } from "../../base/units/plain-data.ts";
+import type { LabelSelector } from "../../kube/api/metadata.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import type { YamlPath } from "../../kube/read/yaml-document.ts";
+import type { ClusterFacts } from "../../scenario/init/facts.ts";
+import type { Edit, WrittenObject } from "../manifests/edits.ts";
+import type { FixTarget } from "../manifests/targets.ts";
+import type { Question } from "../safety.ts";
 
 /** Long enough to outlast a restart of the kubelet. The default is 300. */
 export const TOLERATION_SECONDS = 30;

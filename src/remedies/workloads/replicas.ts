@@ -1,8 +1,8 @@
 /** Remedies that add pods. */
-import { workloadSize } from "../../kube/rules/workload-kinds.js";
-import { votersOf } from "../manifests/replication.js";
-import type { Remedy } from "./remedy.js";
-import { scaleTo } from "./scaling.js";
+import { workloadSize } from "../../kube/rules/workload-kinds.ts";
+import { votersOf } from "../manifests/replication.ts";
+import type { Remedy } from "./remedy.ts";
+import { scaleTo } from "./scaling.ts";
 
 export const secondReplica: Remedy = (target) => scaleTo(target, 2);
 

@@ -1,13 +1,13 @@
 /** Raises the replicas of a workload, or the minimum of the autoscaler that owns them. */
 
-import { valueAt } from "../../base/units/plain-data.js";
-import type { HorizontalPodAutoscaler } from "../../kube/api/autoscaling.js";
-import { isScalable, workloadSize } from "../../kube/rules/workload-kinds.js";
-import { questionAboutSecondPod, signAgainstSecondPod } from "../manifests/evidence.js";
-import { isInterchangeable, listsMembers, votersOf, whyNotScalable } from "../manifests/replication.js";
-import { autoscalerOf, type FixTarget, mayBe, writtenBeside } from "../manifests/targets.js";
-import { type Question, questionFor } from "../safety.js";
-import { type Obstacle, type Remedy, type RemedyStep, setMembers } from "./remedy.js";
+import { valueAt } from "../../base/units/plain-data.ts";
+import type { HorizontalPodAutoscaler } from "../../kube/api/autoscaling.ts";
+import { isScalable, workloadSize } from "../../kube/rules/workload-kinds.ts";
+import { questionAboutSecondPod, signAgainstSecondPod } from "../manifests/evidence.ts";
+import { isInterchangeable, listsMembers, votersOf, whyNotScalable } from "../manifests/replication.ts";
+import { autoscalerOf, type FixTarget, mayBe, writtenBeside } from "../manifests/targets.ts";
+import { type Question, questionFor } from "../safety.ts";
+import { type Obstacle, type Remedy, type RemedyStep, setMembers } from "./remedy.ts";
 
 /** Beyond this size, one more replica is not what a workload lacks. */
 const REPLICAS_MAX = 7;

@@ -1,16 +1,16 @@
 /** Writes the topology spread constraints that `check`, `run` and `plan` propose, and has the helpers that they share. */
 
-import { ROLES } from "../../cluster/applications/rules/model.js";
-import type { PodAffinityTerm } from "../../kube/api/affinity.js";
-import { compileLabelSelector } from "../../kube/api/selectors.js";
-import { LABEL_POD_TEMPLATE_HASH, LABEL_ZONE } from "../../kube/api/well-known.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
-import { isScalable } from "../../kube/rules/workload-kinds.js";
-import { applicationOf, hasClaimTemplate } from "../manifests/replication.js";
-import type { FixTarget } from "../manifests/targets.js";
-import type { Question } from "../safety.js";
-import { type ClusterTraits, selectorOf } from "./remedy.js";
+import { ROLES } from "../../cluster/applications/rules/model.ts";
+import type { PodAffinityTerm } from "../../kube/api/affinity.ts";
+import { compileLabelSelector } from "../../kube/api/selectors.ts";
+import { LABEL_POD_TEMPLATE_HASH, LABEL_ZONE } from "../../kube/api/well-known.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import { controllerOf } from "../../kube/rules/snapshot/controllers.ts";
+import { isScalable } from "../../kube/rules/workload-kinds.ts";
+import { applicationOf, hasClaimTemplate } from "../manifests/replication.ts";
+import type { FixTarget } from "../manifests/targets.ts";
+import type { Question } from "../safety.ts";
+import { type ClusterTraits, selectorOf } from "./remedy.ts";
 
 /**
  * The two required spreads are named after their nodeTaintsPolicy. With Honor, a zone that is down or cordoned does not count, so

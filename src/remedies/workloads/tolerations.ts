@@ -6,11 +6,11 @@
  * cluster's nodes have by design. The pod keeps the nodes that it can use, and the API server adds its usual limit of 300s.
  */
 
-import { listText } from "../../base/words.js";
-import { type Taint, type Toleration, toleratesTaint } from "../../kube/api/tolerations.js";
-import { questionAboutOverlap } from "../manifests/evidence.js";
-import { whyVolumeIsExclusive } from "../manifests/replication.js";
-import { itemsAt, orNothing, type Remedy, setMembers } from "./remedy.js";
+import { listText } from "../../base/words.ts";
+import { type Taint, type Toleration, toleratesTaint } from "../../kube/api/tolerations.ts";
+import { questionAboutOverlap } from "../manifests/evidence.ts";
+import { whyVolumeIsExclusive } from "../manifests/replication.ts";
+import { itemsAt, orNothing, type Remedy, setMembers } from "./remedy.ts";
 
 const HOST_NETWORK_SIGN =
   "It uses the host's network, as a component does that must run before its node is Ready.";

@@ -1,7 +1,7 @@
 /** Words what a check found in a repository, and how it was rendered. */
-import type { CheckedEnvironment, CheckReview, RenderedSource } from "../../base/check/review.js";
-import { counted } from "../../base/text-table.js";
-import { listText } from "../../base/words.js";
+import type { CheckedEnvironment, CheckReview, RenderedSource } from "../../base/check/review.ts";
+import { counted } from "../../base/text-table.ts";
+import { listText } from "../../base/words.ts";
 
 export const ENVIRONMENTS_TITLE = "Environments, and how they were rendered";
 

@@ -1,8 +1,8 @@
 /** Words why findings do or do not fail a check with `spec.gate: intent`. */
-import type { Intent } from "../../base/check/result.js";
-import { type CheckReview, isAtLeast, productionOf, type ReviewedFinding } from "../../base/check/review.js";
-import { counted } from "../../base/text-table.js";
-import { listText, nameText } from "../../base/words.js";
+import type { Intent } from "../../base/check/result.ts";
+import { type CheckReview, isAtLeast, productionOf, type ReviewedFinding } from "../../base/check/review.ts";
+import { counted } from "../../base/text-table.ts";
+import { listText, nameText } from "../../base/words.ts";
 
 export const NO_INTENT = "No importance, objective or redundancy is at stake";
 

@@ -1,12 +1,12 @@
 /** Decides which findings a text shows in full, so that it stays readable with hundreds of Services. */
 
-import { type CheckReview, productionOf, type ReviewedFinding } from "../../base/check/review.js";
-import { listText, nameText } from "../../base/words.js";
-import { ruleOf } from "../../check/rules/list.js";
-import { isSerious } from "../../check/status.js";
-import { environmentsText } from "./production.js";
-import { isTabulated } from "./single-replicas.js";
-import { isChanged } from "./words.js";
+import { type CheckReview, productionOf, type ReviewedFinding } from "../../base/check/review.ts";
+import { listText, nameText } from "../../base/words.ts";
+import { ruleOf } from "../../check/rules/list.ts";
+import { isSerious } from "../../check/status.ts";
+import { environmentsText } from "./production.ts";
+import { isTabulated } from "./single-replicas.ts";
+import { isChanged } from "./words.ts";
 
 /** Findings with the same severity and rule, or all single replicas, the most harmful first. */
 export type FindingGroup = readonly [first: ReviewedFinding, ...similar: ReviewedFinding[]];

@@ -4,13 +4,13 @@
  * the text repeats the `message`.
  */
 
-import type { Finding, Location } from "../../base/check/result.js";
-import type { CheckReview, ReviewedFinding } from "../../base/check/review.js";
-import { omissionPlace } from "../../base/problem.js";
-import { lacksIntent, NO_INTENT } from "./gate.js";
-import { OUTSIDE_TITLE, placedTitle } from "./production.js";
-import { LOST_TITLE, uncheckedParts } from "./unchecked.js";
-import { assumptionTexts, checkVerdict, factsOf, locationText } from "./words.js";
+import type { Finding, Location } from "../../base/check/result.ts";
+import type { CheckReview, ReviewedFinding } from "../../base/check/review.ts";
+import { omissionPlace } from "../../base/problem.ts";
+import { lacksIntent, NO_INTENT } from "./gate.ts";
+import { OUTSIDE_TITLE, placedTitle } from "./production.ts";
+import { LOST_TITLE, uncheckedParts } from "./unchecked.ts";
+import { assumptionTexts, checkVerdict, factsOf, locationText } from "./words.ts";
 
 interface TestCase {
   readonly classname: string;

@@ -1,11 +1,11 @@
-import { type CheckReview, productionOf, type ReviewedFinding } from "../../base/check/review.js";
-import { counted } from "../../base/text-table.js";
-import { ENVIRONMENTS_TITLE, environmentTexts } from "./environments.js";
-import { gateText } from "./gate.js";
-import { briefText, type FindingGroup, groupFindings, shortened } from "./groups.js";
-import { choiceText, OUTSIDE_TITLE, placedTitle } from "./production.js";
-import { isTable, tableOf, tableTitle } from "./single-replicas.js";
-import { GAPS_TITLE, HARMLESS_TITLE, LOST_TITLE, uncheckedParts, uncheckedTexts } from "./unchecked.js";
+import { type CheckReview, productionOf, type ReviewedFinding } from "../../base/check/review.ts";
+import { counted } from "../../base/text-table.ts";
+import { ENVIRONMENTS_TITLE, environmentTexts } from "./environments.ts";
+import { gateText } from "./gate.ts";
+import { briefText, type FindingGroup, groupFindings, shortened } from "./groups.ts";
+import { choiceText, OUTSIDE_TITLE, placedTitle } from "./production.ts";
+import { isTable, tableOf, tableTitle } from "./single-replicas.ts";
+import { GAPS_TITLE, HARMLESS_TITLE, LOST_TITLE, uncheckedParts, uncheckedTexts } from "./unchecked.ts";
 import {
   ADD_ONS_TITLE,
   acceptedTexts,
@@ -20,7 +20,7 @@ import {
   lostTexts,
   NEWLY_ACCEPTED_TITLE,
   ruleText,
-} from "./words.js";
+} from "./words.ts";
 
 /** GitHub rejects a comment of more than 65,536 characters. The rest is left for the lists after the findings. */
 const FINDINGS_LENGTH_MAX = 40_000;

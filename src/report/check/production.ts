@@ -1,12 +1,12 @@
 /** Words which environments a verdict is about. */
 
-import { PRODUCTION } from "../../base/check/production-name.js";
-import type { Finding } from "../../base/check/result.js";
-import type { CheckedEnvironment, CheckReview, Exclusion } from "../../base/check/review.js";
-import type { Omission } from "../../base/problem.js";
-import { counted } from "../../base/text-table.js";
-import { listText } from "../../base/words.js";
-import { gapsText } from "./unchecked.js";
+import { PRODUCTION } from "../../base/check/production-name.ts";
+import type { Finding } from "../../base/check/result.ts";
+import type { CheckedEnvironment, CheckReview, Exclusion } from "../../base/check/review.ts";
+import type { Omission } from "../../base/problem.ts";
+import { counted } from "../../base/text-table.ts";
+import { listText } from "../../base/words.ts";
+import { gapsText } from "./unchecked.ts";
 
 export const OUTSIDE_TITLE = "Not production";
 export const OUTSIDE_PRODUCTION =

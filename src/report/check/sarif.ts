@@ -1,14 +1,14 @@
 /** A check as SARIF 2.1.0, with the properties that GitHub code scanning requires. */
 
-import type { Finding, Location, Severity } from "../../base/check/result.js";
-import type { AcceptedFinding, CheckReview, LostSubject, ReviewedFinding } from "../../base/check/review.js";
-import type { Omission } from "../../base/problem.js";
-import { RULE_NAMES, RULES, type RuleName } from "../../check/rules/list.js";
-import { lacksIntent } from "./gate.js";
-import { codeBlock } from "./markdown.js";
-import { OUTSIDE_PRODUCTION, placedTitle } from "./production.js";
-import { LOST_TITLE, lostText, uncheckedParts } from "./unchecked.js";
-import { addOnText, assumptionTexts, checkVerdict, factsOf } from "./words.js";
+import type { Finding, Location, Severity } from "../../base/check/result.ts";
+import type { AcceptedFinding, CheckReview, LostSubject, ReviewedFinding } from "../../base/check/review.ts";
+import type { Omission } from "../../base/problem.ts";
+import { RULE_NAMES, RULES, type RuleName } from "../../check/rules/list.ts";
+import { lacksIntent } from "./gate.ts";
+import { codeBlock } from "./markdown.ts";
+import { OUTSIDE_PRODUCTION, placedTitle } from "./production.ts";
+import { LOST_TITLE, lostText, uncheckedParts } from "./unchecked.ts";
+import { addOnText, assumptionTexts, checkVerdict, factsOf } from "./words.ts";
 
 const SCHEMA = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json";
 

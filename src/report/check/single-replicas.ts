@@ -1,12 +1,12 @@
 /** The table that the workloads with one replica share, so that they do not displace the other findings. */
-import { outlastsRepair } from "../../base/check/recovery.js";
-import { type Finding, TRIAL_NOUNS } from "../../base/check/result.js";
-import type { ReviewedFinding } from "../../base/check/review.js";
-import type { TextTable } from "../../base/text-table.js";
-import { secondsText } from "../../base/units/duration-text.js";
-import { capitalised, listText, nameText } from "../../base/words.js";
-import { environmentsText } from "./production.js";
-import { isChanged } from "./words.js";
+import { outlastsRepair } from "../../base/check/recovery.ts";
+import { type Finding, TRIAL_NOUNS } from "../../base/check/result.ts";
+import type { ReviewedFinding } from "../../base/check/review.ts";
+import type { TextTable } from "../../base/text-table.ts";
+import { secondsText } from "../../base/units/duration-text.ts";
+import { capitalised, listText, nameText } from "../../base/words.ts";
+import { environmentsText } from "./production.ts";
+import { isChanged } from "./words.ts";
 
 type Column = readonly [title: string, cellOf: (finding: ReviewedFinding) => string];
 

@@ -1,11 +1,11 @@
 /** Words what a check has not covered, and what has lost its coverage since the baseline. */
 
-import type { CheckReview, LostSubject } from "../../base/check/review.js";
-import type { Omission, OmissionType } from "../../base/problem.js";
-import { topicsText } from "../../base/problem.js";
-import { omissionsIn } from "../../base/released-problems.js";
-import { counted } from "../../base/text-table.js";
-import { listText, nameText, subjectText } from "../../base/words.js";
+import type { CheckReview, LostSubject } from "../../base/check/review.ts";
+import type { Omission, OmissionType } from "../../base/problem.ts";
+import { topicsText } from "../../base/problem.ts";
+import { omissionsIn } from "../../base/released-problems.ts";
+import { counted } from "../../base/text-table.ts";
+import { listText, nameText, subjectText } from "../../base/words.ts";
 
 export const LOST_TITLE = "Checked in the baseline, but not now";
 export const GAPS_TITLE = "Not checked";

@@ -1,9 +1,9 @@
 /** The phrases that all output formats of a check share. */
 
-import type { VerdictStatus } from "../../assessment/label.js";
-import type { Assumption } from "../../base/assumption.js";
-import { conditionText } from "../../base/check/condition-text.js";
-import { outlastsRepair } from "../../base/check/recovery.js";
+import type { VerdictStatus } from "../../assessment/label.ts";
+import type { Assumption } from "../../base/assumption.ts";
+import { conditionText } from "../../base/check/condition-text.ts";
+import { outlastsRepair } from "../../base/check/recovery.ts";
 import {
   type Condition,
   type Figures,
@@ -16,19 +16,19 @@ import {
   TRIAL_KINDS,
   TRIAL_NOUNS,
   type TrialOutcome,
-} from "../../base/check/result.js";
+} from "../../base/check/result.ts";
 import {
   type CheckReview,
   type LostSubject,
   productionOf,
   type ReviewedFinding,
-} from "../../base/check/review.js";
-import { percentText } from "../../base/metrics/metric-text.js";
-import { counted } from "../../base/text-table.js";
-import { secondsText } from "../../base/units/duration-text.js";
-import { capitalised, listText, nameText, subjectText } from "../../base/words.js";
-import { checkStatus, isSerious } from "../../check/status.js";
-import { intentText } from "./gate.js";
+} from "../../base/check/review.ts";
+import { percentText } from "../../base/metrics/metric-text.ts";
+import { counted } from "../../base/text-table.ts";
+import { secondsText } from "../../base/units/duration-text.ts";
+import { capitalised, listText, nameText, subjectText } from "../../base/words.ts";
+import { checkStatus, isSerious } from "../../check/status.ts";
+import { intentText } from "./gate.ts";
 import {
   hasOtherEnvironments,
   missingText,
@@ -36,8 +36,8 @@ import {
   placedTitle,
   placeText,
   productionNames,
-} from "./production.js";
-import { gapsText, lostText, uncheckedParts } from "./unchecked.js";
+} from "./production.ts";
+import { gapsText, lostText, uncheckedParts } from "./unchecked.ts";
 
 const SEVERITY_NOUNS: Readonly<Record<Severity, string>> = {
   critical: "critical finding",

@@ -1,17 +1,17 @@
 /** The notes of a comparison that follow from its answer and its objectives. */
 
-import { selectorsText } from "../../base/failures/failure-selectors.js";
-import type { MetricTable } from "../../base/metrics/metric-table.js";
-import { shortBoundText } from "../../base/metrics/metric-text.js";
-import { exceptionText } from "../../base/objective-subjects.js";
-import type { VariantVerdict } from "../../experiments/execution/kind.js";
-import type { Verdict } from "../../experiments/runner/objectives.js";
-import { openingOf } from "../summary/choice-text.js";
-import { decidingSentence } from "../summary/deciding-step.js";
-import { lowerCased, metricTitle } from "../summary/spread.js";
-import type { Answer } from "../summary/types.js";
-import { type ComparisonReader, doubtNotesOf, rankedNotes, riskNotesOf } from "./notes.js";
-import type { ComparisonNote } from "./types.js";
+import { selectorsText } from "../../base/failures/failure-selectors.ts";
+import type { MetricTable } from "../../base/metrics/metric-table.ts";
+import { shortBoundText } from "../../base/metrics/metric-text.ts";
+import { exceptionText } from "../../base/objective-subjects.ts";
+import type { VariantVerdict } from "../../experiments/execution/kind.ts";
+import type { Verdict } from "../../experiments/runner/objectives.ts";
+import { openingOf } from "../summary/choice-text.ts";
+import { decidingSentence } from "../summary/deciding-step.ts";
+import { lowerCased, metricTitle } from "../summary/spread.ts";
+import type { Answer } from "../summary/types.ts";
+import { type ComparisonReader, doubtNotesOf, rankedNotes, riskNotesOf } from "./notes.ts";
+import type { ComparisonNote } from "./types.ts";
 
 /** A longer list of objectives gives way to the rows of the table. */
 const SHORT_LIST_MAX = 2;

@@ -7,8 +7,8 @@
  * columns to a second block, but remove none.
  */
 
-import { sumOf } from "../../base/units/lists.js";
-import type { ComparisonColumn } from "./types.js";
+import { sumOf } from "../../base/units/lists.ts";
+import type { ComparisonColumn } from "./types.ts";
 
 export interface OfferedColumn {
   readonly column: ComparisonColumn;

@@ -1,14 +1,14 @@
 /** Describes the answer of `seatrial plan --layouts`, with a row for today's design and for the best of each layout. */
 
-import { isRefuted } from "../../assessment/plan/refutation.js";
-import { amountText } from "../../base/metrics/metric-text.js";
-import { sumOf } from "../../base/units/lists.js";
-import { capitalised } from "../../base/words.js";
-import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
-import type { RatedDesign } from "../../capacity/designs/search.js";
-import { PLAN_FILES } from "../../capacity/plan-folder.js";
-import { addedLatencyText, slowestService } from "../added-latency.js";
-import type { DesignAnswer } from "../designs/answer.js";
+import { isRefuted } from "../../assessment/plan/refutation.ts";
+import { amountText } from "../../base/metrics/metric-text.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import { capitalised } from "../../base/words.ts";
+import type { DesignPlan } from "../../capacity/designs/plan-designs.ts";
+import type { RatedDesign } from "../../capacity/designs/search.ts";
+import { PLAN_FILES } from "../../capacity/plan-folder.ts";
+import { addedLatencyText, slowestService } from "../added-latency.ts";
+import type { DesignAnswer } from "../designs/answer.ts";
 import {
   type FailureColumn,
   failureColumns,
@@ -16,13 +16,13 @@ import {
   resultText,
   shownDesigns,
   writeLatencyOf,
-} from "../designs/figures.js";
-import { designName, moneyText, monthly } from "../designs/words.js";
-import { NONE } from "../terminal/estimates.js";
-import { type OfferedColumn, withinFirstScreen } from "./column-budget.js";
-import { REQUEST_LATENCY_NOTE } from "./layouts.js";
-import { type ComparisonReader, doubtNotesOf, rankedNotes, riskNotesOf } from "./notes.js";
-import type { ComparisonCell, ComparisonTable, ComparisonView } from "./types.js";
+} from "../designs/figures.ts";
+import { designName, moneyText, monthly } from "../designs/words.ts";
+import { NONE } from "../terminal/estimates.ts";
+import { type OfferedColumn, withinFirstScreen } from "./column-budget.ts";
+import { REQUEST_LATENCY_NOTE } from "./layouts.ts";
+import { type ComparisonReader, doubtNotesOf, rankedNotes, riskNotesOf } from "./notes.ts";
+import type { ComparisonCell, ComparisonTable, ComparisonView } from "./types.ts";
 
 /** The ranks of the successive notes of each paragraph. */
 const RANKS = {

@@ -1,27 +1,27 @@
 /** Describes an etcd study, with a row for each variant, or with `rankBy` for each value of that parameter. */
 
-import { METRICS } from "../../base/metrics/metric-table.js";
-import type { MetricRef, Ranking } from "../../base/metrics/ranking.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { SECOND } from "../../base/units/time.js";
-import { countText, listText, rangeText } from "../../base/words.js";
-import type { VariantVerdict } from "../../experiments/execution/kind.js";
-import type { EtcdExperimentResult } from "../../experiments/results/etcd-result.js";
-import { etcdRankedName, etcdRankings } from "../../experiments/results/rankings.js";
-import { isOf } from "../../experiments/statistics/study-summary.js";
-import type { EtcdCause } from "../etcd-causes.js";
-import type { EtcdDetails } from "../experiment-details.js";
-import { verdictOf } from "../summary/prose.js";
-import { tieSentences } from "../summary/ranking-text.js";
-import type { Answer } from "../summary/types.js";
-import { LEAST_FAVOURABLE_SENTENCE } from "../summary/variants.js";
-import { SummaryIndex } from "../summary-index.js";
-import { furtherSentences, missNotes, requiredNotes } from "./answer-notes.js";
-import { INTERVAL_WIDTH, type OfferedColumn, withinFirstScreen } from "./column-budget.js";
-import { differenceColumn, meanColumn, worstRunColumn } from "./metric-columns.js";
-import { answerParts, rankedNotes } from "./notes.js";
-import { type CandidateResult, resultColumn } from "./result-column.js";
-import type { ComparisonColumn, ComparisonNote, ComparisonTable, ComparisonView } from "./types.js";
+import { METRICS } from "../../base/metrics/metric-table.ts";
+import type { MetricRef, Ranking } from "../../base/metrics/ranking.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { countText, listText, rangeText } from "../../base/words.ts";
+import type { VariantVerdict } from "../../experiments/execution/kind.ts";
+import type { EtcdExperimentResult } from "../../experiments/results/etcd-result.ts";
+import { etcdRankedName, etcdRankings } from "../../experiments/results/rankings.ts";
+import { isOf } from "../../experiments/statistics/study-summary.ts";
+import type { EtcdCause } from "../etcd-causes.ts";
+import type { EtcdDetails } from "../experiment-details.ts";
+import { verdictOf } from "../summary/prose.ts";
+import { tieSentences } from "../summary/ranking-text.ts";
+import type { Answer } from "../summary/types.ts";
+import { LEAST_FAVOURABLE_SENTENCE } from "../summary/variants.ts";
+import { SummaryIndex } from "../summary-index.ts";
+import { furtherSentences, missNotes, requiredNotes } from "./answer-notes.ts";
+import { INTERVAL_WIDTH, type OfferedColumn, withinFirstScreen } from "./column-budget.ts";
+import { differenceColumn, meanColumn, worstRunColumn } from "./metric-columns.ts";
+import { answerParts, rankedNotes } from "./notes.ts";
+import { type CandidateResult, resultColumn } from "./result-column.ts";
+import type { ComparisonColumn, ComparisonNote, ComparisonTable, ComparisonView } from "./types.ts";
 
 /** These metrics follow the ones that the study names, in order of importance. */
 const GENERAL_METRICS: readonly MetricRef[] = [

@@ -8,7 +8,7 @@
  * For example, `--each-failure` with an objective for any centre gives "Centre lost", "Site lost" and "Other failures".
  */
 
-import { missedIn } from "../../assessment/choice/layouts/layout-judgement.js";
+import { missedIn } from "../../assessment/choice/layouts/layout-judgement.ts";
 import {
   carriedFraction,
   hasClusters,
@@ -16,20 +16,20 @@ import {
   lossesOf,
   outcomeOf,
   severityOf,
-} from "../../assessment/choice/layouts/layout-outcomes.js";
-import type { LayoutRanking } from "../../assessment/choice/layouts/layout-ranking.js";
-import type { LayoutCell } from "../../assessment/choice/layouts/layouts-view.js";
-import type { FailureClass } from "../../base/failures/failure-selectors.js";
-import { fractionText } from "../../base/metrics/remaining-capacity.js";
-import { termFor } from "../../base/topology-terms.js";
-import { capitalised } from "../../base/words.js";
-import { DATA_METRICS } from "../../experiments/runner/objectives.js";
-import { COURSES, type StoreOutcome } from "../../outages/types.js";
-import { quorumText, storeName, timeParts } from "../layouts.js";
-import { awaitsRepair, rpoCell } from "../recovery-text.js";
-import { NONE } from "../terminal/estimates.js";
-import { REPAIR_NOTE } from "./metric-columns.js";
-import type { ComparisonCell, ComparisonColumn } from "./types.js";
+} from "../../assessment/choice/layouts/layout-outcomes.ts";
+import type { LayoutRanking } from "../../assessment/choice/layouts/layout-ranking.ts";
+import type { LayoutCell } from "../../assessment/choice/layouts/layouts-view.ts";
+import type { FailureClass } from "../../base/failures/failure-selectors.ts";
+import { fractionText } from "../../base/metrics/remaining-capacity.ts";
+import { termFor } from "../../base/topology-terms.ts";
+import { capitalised } from "../../base/words.ts";
+import { DATA_METRICS } from "../../experiments/runner/objectives.ts";
+import { COURSES, type StoreOutcome } from "../../outages/types.ts";
+import { quorumText, storeName, timeParts } from "../layouts.ts";
+import { awaitsRepair, rpoCell } from "../recovery-text.ts";
+import { NONE } from "../terminal/estimates.ts";
+import { REPAIR_NOTE } from "./metric-columns.ts";
+import type { ComparisonCell, ComparisonColumn } from "./types.ts";
 
 export interface FailureGroup {
   readonly title: string;

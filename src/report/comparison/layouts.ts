@@ -1,25 +1,25 @@
 /** Describes a comparison of layouts, with a row for each layout. */
 
-import { isMissedIn, isUndecidedIn } from "../../assessment/choice/layouts/layout-judgement.js";
+import { isMissedIn, isUndecidedIn } from "../../assessment/choice/layouts/layout-judgement.ts";
 import {
   hasClusters,
   hasVerdicts,
   isReplicatedDifferently,
   outcomeOf,
-} from "../../assessment/choice/layouts/layout-outcomes.js";
+} from "../../assessment/choice/layouts/layout-outcomes.ts";
 import {
   isRecommended,
   type LayoutRanking,
   rankLayouts,
-} from "../../assessment/choice/layouts/layout-ranking.js";
-import type { LayoutsView } from "../../assessment/choice/layouts/layouts-view.js";
-import type { RatedLayout } from "../../assessment/choice/layouts/rated-layout.js";
-import { METRICS } from "../../base/metrics/metric-table.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { boundsText, capitalised, countText, rangeText } from "../../base/words.js";
-import type { VariantVerdict } from "../../experiments/execution/kind.js";
-import { addedLatencyText } from "../added-latency.js";
-import type { LayoutsDetails } from "../experiment-details.js";
+} from "../../assessment/choice/layouts/layout-ranking.ts";
+import type { LayoutsView } from "../../assessment/choice/layouts/layouts-view.ts";
+import type { RatedLayout } from "../../assessment/choice/layouts/rated-layout.ts";
+import { METRICS } from "../../base/metrics/metric-table.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { boundsText, capitalised, countText, rangeText } from "../../base/words.ts";
+import type { VariantVerdict } from "../../experiments/execution/kind.ts";
+import { addedLatencyText } from "../added-latency.ts";
+import type { LayoutsDetails } from "../experiment-details.ts";
 import {
   applicationLatencies,
   clustersText,
@@ -30,16 +30,16 @@ import {
   priceText,
   requestLatencyOf,
   searchedText,
-} from "../layouts.js";
-import { yearlyCell } from "../recovery-text.js";
-import { NONE } from "../terminal/estimates.js";
-import { calleeSentence } from "../uncovered-text.js";
-import { furtherSentences, missNotes, requiredNotes, warningNotes } from "./answer-notes.js";
-import { type OfferedColumn, withinFirstScreen } from "./column-budget.js";
-import { type FailureGroup, failureColumn, failureGroups } from "./layout-failures.js";
-import { answerParts, type ComparisonReader, rankedNotes } from "./notes.js";
-import { type CandidateResult, resultColumn } from "./result-column.js";
-import type { ComparisonColumn, ComparisonTable, ComparisonView } from "./types.js";
+} from "../layouts.ts";
+import { yearlyCell } from "../recovery-text.ts";
+import { NONE } from "../terminal/estimates.ts";
+import { calleeSentence } from "../uncovered-text.ts";
+import { furtherSentences, missNotes, requiredNotes, warningNotes } from "./answer-notes.ts";
+import { type OfferedColumn, withinFirstScreen } from "./column-budget.ts";
+import { type FailureGroup, failureColumn, failureGroups } from "./layout-failures.ts";
+import { answerParts, type ComparisonReader, rankedNotes } from "./notes.ts";
+import { type CandidateResult, resultColumn } from "./result-column.ts";
+import type { ComparisonColumn, ComparisonTable, ComparisonView } from "./types.ts";
 
 export const REQUEST_LATENCY_NOTE = "Request latency is what the network and commits normally add.";
 

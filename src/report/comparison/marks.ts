@@ -1,6 +1,6 @@
 /** The marks in the table of a comparison, and the notes below it. The terminal and the page use the same ones. */
 
-import type { ComparisonCandidate, ComparisonCell, ComparisonColumn, ComparisonTable } from "./types.js";
+import type { ComparisonCandidate, ComparisonCell, ComparisonColumn, ComparisonTable } from "./types.ts";
 
 const CHOICE_MARK = "✓";
 const MISS_MARK = "!";

@@ -1,15 +1,15 @@
 /** The columns of a comparison that show one ranked metric: its mean, its difference from the baseline and its worst run. */
 
-import { NODES_IN_USE } from "../../assessment/choice/policies/screen-metrics.js";
-import { beforeFailure, wholeRunMetric } from "../../base/metrics/before-failure.js";
-import { isJobMetric } from "../../base/metrics/job-metrics.js";
-import type { MetricRef, RankedRow, Ranking } from "../../base/metrics/ranking.js";
-import { infiniteText, untilRepairText } from "../../base/metrics/run-values.js";
-import { cutDifference } from "../../base/metrics/value-bounds.js";
-import { closeAmountText, metricTitle, runValueText } from "../summary/spread.js";
-import { CUT_NOTE, differenceText, endsText, NONE } from "../terminal/estimates.js";
-import { clearNote } from "./marks.js";
-import type { ComparisonCell, ComparisonColumn } from "./types.js";
+import { NODES_IN_USE } from "../../assessment/choice/policies/screen-metrics.ts";
+import { beforeFailure, wholeRunMetric } from "../../base/metrics/before-failure.ts";
+import { isJobMetric } from "../../base/metrics/job-metrics.ts";
+import type { MetricRef, RankedRow, Ranking } from "../../base/metrics/ranking.ts";
+import { infiniteText, untilRepairText } from "../../base/metrics/run-values.ts";
+import { cutDifference } from "../../base/metrics/value-bounds.ts";
+import { closeAmountText, metricTitle, runValueText } from "../summary/spread.ts";
+import { CUT_NOTE, differenceText, endsText, NONE } from "../terminal/estimates.ts";
+import { clearNote } from "./marks.ts";
+import type { ComparisonCell, ComparisonColumn } from "./types.ts";
 
 export const REPAIR_NOTE = '"until repair" means no recovery while the failure lasts.';
 const COST_NOTE = "The cost is price × node-hours, in the currency of the prices.";

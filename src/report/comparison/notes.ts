@@ -1,16 +1,16 @@
 /** The parts of a comparison's description that follow from an answer, whatever its candidates are. */
 
-import type { ReportedRisk } from "../../assessment/challenge/reported-risks.js";
-import type { WitnessFile } from "../../assessment/challenge/risks.js";
-import { type Assumption, placeholderSentences } from "../../base/assumption.js";
-import type { LargeNumber, VerdictData } from "../data/report.js";
-import { placeText } from "../data/verdict.js";
-import { doubtClause } from "../doubt-text.js";
-import { riskClause, riskGroups, witnessCommand } from "../risk-text.js";
-import { openingOf } from "../summary/choice-text.js";
-import type { Answer } from "../summary/types.js";
-import { markedText } from "./marks.js";
-import type { ComparisonNote, ComparisonView } from "./types.js";
+import type { ReportedRisk } from "../../assessment/challenge/reported-risks.ts";
+import type { WitnessFile } from "../../assessment/challenge/risks.ts";
+import { type Assumption, placeholderSentences } from "../../base/assumption.ts";
+import type { LargeNumber, VerdictData } from "../data/report.ts";
+import { placeText } from "../data/verdict.ts";
+import { doubtClause } from "../doubt-text.ts";
+import { riskClause, riskGroups, witnessCommand } from "../risk-text.ts";
+import { openingOf } from "../summary/choice-text.ts";
+import type { Answer } from "../summary/types.ts";
+import { markedText } from "./marks.ts";
+import type { ComparisonNote, ComparisonView } from "./types.ts";
 
 /** Where the description is read, which decides how its commands name files. */
 export interface ComparisonReader {

@@ -1,26 +1,26 @@
 /** Fills the description of a comparison of scheduling policies. */
 
-import { isOfPlannedClusters } from "../../assessment/choice/policies/policy-table.js";
-import type { Reason } from "../../assessment/judgement/reasons.js";
-import { selectorsText } from "../../base/failures/failure-selectors.js";
-import type { Ranking } from "../../base/metrics/ranking.js";
-import { counted } from "../../base/text-table.js";
-import { termFor } from "../../base/topology-terms.js";
-import { capitalised, listText } from "../../base/words.js";
-import type { Model } from "../../cluster/model/model.js";
-import { PENDING_METRIC } from "../../experiments/statistics/placed-work.js";
-import { chosenRunClause } from "../state-text.js";
-import { plannedLossText, SERVERS_CAVEAT } from "../summary/challenge-text.js";
-import { ADD_FAILURE_STEP, decidingSentence } from "../summary/deciding-step.js";
-import { baselineText, objectiveResultCell } from "../summary/prose.js";
-import { showsDifference } from "../summary/ranking-text.js";
-import { lowerCased, metricTitle } from "../summary/spread.js";
-import type { ObjectiveResult, Summary } from "../summary/types.js";
-import { uncoveredNotes } from "../uncovered-text.js";
-import { meanColumn } from "./metric-columns.js";
-import { answerParts, type ComparisonReader, doubtNotesOf, rankedNotes, riskNotesOf } from "./notes.js";
-import { policyComparisonTable } from "./policy-columns.js";
-import type { ComparisonNote, ComparisonTable, ComparisonView } from "./types.js";
+import { isOfPlannedClusters } from "../../assessment/choice/policies/policy-table.ts";
+import type { Reason } from "../../assessment/judgement/reasons.ts";
+import { selectorsText } from "../../base/failures/failure-selectors.ts";
+import type { Ranking } from "../../base/metrics/ranking.ts";
+import { counted } from "../../base/text-table.ts";
+import { termFor } from "../../base/topology-terms.ts";
+import { capitalised, listText } from "../../base/words.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { PENDING_METRIC } from "../../experiments/statistics/placed-work.ts";
+import { chosenRunClause } from "../state-text.ts";
+import { plannedLossText, SERVERS_CAVEAT } from "../summary/challenge-text.ts";
+import { ADD_FAILURE_STEP, decidingSentence } from "../summary/deciding-step.ts";
+import { baselineText, objectiveResultCell } from "../summary/prose.ts";
+import { showsDifference } from "../summary/ranking-text.ts";
+import { lowerCased, metricTitle } from "../summary/spread.ts";
+import type { ObjectiveResult, Summary } from "../summary/types.ts";
+import { uncoveredNotes } from "../uncovered-text.ts";
+import { meanColumn } from "./metric-columns.ts";
+import { answerParts, type ComparisonReader, doubtNotesOf, rankedNotes, riskNotesOf } from "./notes.ts";
+import { policyComparisonTable } from "./policy-columns.ts";
+import type { ComparisonNote, ComparisonTable, ComparisonView } from "./types.ts";
 
 const OBJECTIVES_MAX = 2;
 const UNMET_RANKS = [2, 3, 3, 8, 8, 8];

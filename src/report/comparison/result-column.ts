@@ -1,8 +1,8 @@
 /** The last column of a comparison, which says whether each candidate meets the objectives. */
 
-import type { Judgement } from "../../assessment/judgement/judge.js";
-import { type JudgedResult, REASONS } from "../../assessment/judgement/reasons.js";
-import type { ComparisonCell, ComparisonColumn } from "./types.js";
+import type { Judgement } from "../../assessment/judgement/judge.ts";
+import { type JudgedResult, REASONS } from "../../assessment/judgement/reasons.ts";
+import type { ComparisonCell, ComparisonColumn } from "./types.ts";
 
 export interface CandidateResult {
   readonly result: JudgedResult;

@@ -19,8 +19,8 @@
  *     Assumed: pods start in seconds (workload.timings).                      assumptions
  */
 
-import type { Note } from "../data/report.js";
-import type { Headline } from "../summary/types.js";
+import type { Note } from "../data/report.ts";
+import type { Headline } from "../summary/types.ts";
 
 export interface ComparisonView {
   /** The question that the file's author wrote, or "". */

@@ -1,24 +1,24 @@
 /** Fills the table of a study. Its columns are the metrics that the study declares, and the nodes in use. */
 
-import { countsNodesInUse, NODES_IN_USE } from "../../assessment/choice/policies/screen-metrics.js";
-import { present } from "../../base/assert.js";
-import type { MetricRef } from "../../base/metrics/ranking.js";
-import { infiniteText } from "../../base/metrics/run-values.js";
-import { cutDifference } from "../../base/metrics/value-bounds.js";
-import { counted } from "../../base/text-table.js";
-import { listText } from "../../base/words.js";
-import { labelsOf } from "../../experiments/execution/study-plan.js";
-import { rankedMetric, variantNamer } from "../../experiments/results/rankings.js";
-import { comparisonsAmong, testedDifference } from "../../experiments/statistics/clearly-better.js";
+import { countsNodesInUse, NODES_IN_USE } from "../../assessment/choice/policies/screen-metrics.ts";
+import { present } from "../../base/assert.ts";
+import type { MetricRef } from "../../base/metrics/ranking.ts";
+import { infiniteText } from "../../base/metrics/run-values.ts";
+import { cutDifference } from "../../base/metrics/value-bounds.ts";
+import { counted } from "../../base/text-table.ts";
+import { listText } from "../../base/words.ts";
+import { labelsOf } from "../../experiments/execution/study-plan.ts";
+import { rankedMetric, variantNamer } from "../../experiments/results/rankings.ts";
+import { comparisonsAmong, testedDifference } from "../../experiments/statistics/clearly-better.ts";
 import {
   isOf,
   type StudySummary,
   type VariantComparison,
   type VariantRow,
-} from "../../experiments/statistics/study-summary.js";
-import type { StudyDetails } from "../experiment-details.js";
-import { tieSentences } from "../summary/ranking-text.js";
-import { closeAmountText, runValueText } from "../summary/spread.js";
+} from "../../experiments/statistics/study-summary.ts";
+import type { StudyDetails } from "../experiment-details.ts";
+import { tieSentences } from "../summary/ranking-text.ts";
+import { closeAmountText, runValueText } from "../summary/spread.ts";
 import {
   CUT_NOTE,
   cutEstimate,
@@ -26,11 +26,11 @@ import {
   estimateText,
   NONE,
   neverNotes,
-} from "../terminal/estimates.js";
-import { INTERVAL_WIDTH, type OfferedColumn, withinFirstScreen } from "./column-budget.js";
-import { CENSORED_NOTE, intervalNote, meanColumn, POINTS_NOTE, REPAIR_NOTE } from "./metric-columns.js";
-import { resultColumn } from "./result-column.js";
-import type { ComparisonCell, ComparisonColumn, ComparisonTable } from "./types.js";
+} from "../terminal/estimates.ts";
+import { INTERVAL_WIDTH, type OfferedColumn, withinFirstScreen } from "./column-budget.ts";
+import { CENSORED_NOTE, intervalNote, meanColumn, POINTS_NOTE, REPAIR_NOTE } from "./metric-columns.ts";
+import { resultColumn } from "./result-column.ts";
+import type { ComparisonCell, ComparisonColumn, ComparisonTable } from "./types.ts";
 
 /** A candidate is a variant with a policy. Its row of the summary is that of the primary metric. */
 interface NamedRow extends VariantRow {

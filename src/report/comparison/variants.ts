@@ -1,17 +1,17 @@
 /** Fills the description of a study, whose candidates are its variants, each under each policy. */
 
-import { counted } from "../../base/text-table.js";
-import type { VariantVerdict } from "../../experiments/execution/kind.js";
-import { TUNED_FILE } from "../../experiments/results/tuned-file.js";
-import { isOf } from "../../experiments/statistics/study-summary.js";
-import type { StudyDetails } from "../experiment-details.js";
-import { openingOf } from "../summary/choice-text.js";
-import { WORST_FAILURE_SENTENCE } from "../summary/variants.js";
-import { plainValueText, shortest } from "../terminal/estimates.js";
-import { warningNotes } from "./answer-notes.js";
-import { answerParts, type ComparisonReader, rankedNotes } from "./notes.js";
-import type { ComparisonView } from "./types.js";
-import { variantComparisonTable } from "./variant-columns.js";
+import { counted } from "../../base/text-table.ts";
+import type { VariantVerdict } from "../../experiments/execution/kind.ts";
+import { TUNED_FILE } from "../../experiments/results/tuned-file.ts";
+import { isOf } from "../../experiments/statistics/study-summary.ts";
+import type { StudyDetails } from "../experiment-details.ts";
+import { openingOf } from "../summary/choice-text.ts";
+import { WORST_FAILURE_SENTENCE } from "../summary/variants.ts";
+import { plainValueText, shortest } from "../terminal/estimates.ts";
+import { warningNotes } from "./answer-notes.ts";
+import { answerParts, type ComparisonReader, rankedNotes } from "./notes.ts";
+import type { ComparisonView } from "./types.ts";
+import { variantComparisonTable } from "./variant-columns.ts";
 
 /** The sentences of the verdict say why a variant is ruled out, and how to deploy the winner. */
 const SENTENCE_RANKS = [0, 0, 0, 0.5, 0.5, 2, 2, 2, 4, 4];

@@ -1,12 +1,12 @@
 /** What the first page of a report suggests to change: the improvements that were tried, or else the remedies. */
 
-import { capacityRemedy, harmsToRemedy } from "../../assessment/fixes/harms-to-remedy.js";
-import { REQUEST_METRICS } from "../../assessment/judgement/requirements.js";
-import { fails, statusOf } from "../../assessment/label.js";
-import { present } from "../../base/assert.js";
-import { capitalised, listText } from "../../base/words.js";
-import { DATA_METRICS } from "../../experiments/runner/objectives.js";
-import type { Improvements } from "../../remedies/improvements/types.js";
+import { capacityRemedy, harmsToRemedy } from "../../assessment/fixes/harms-to-remedy.ts";
+import { REQUEST_METRICS } from "../../assessment/judgement/requirements.ts";
+import { fails, statusOf } from "../../assessment/label.ts";
+import { present } from "../../base/assert.ts";
+import { capitalised, listText } from "../../base/words.ts";
+import { DATA_METRICS } from "../../experiments/runner/objectives.ts";
+import type { Improvements } from "../../remedies/improvements/types.ts";
 import {
   effectText,
   improvementText,
@@ -14,13 +14,13 @@ import {
   triedText,
   unfixedText,
   wasTriedInVain,
-} from "../improvement-text.js";
-import { harmText } from "../phrases/harms.js";
-import { fixesLoss } from "../risk-text.js";
-import type { ExplainedState } from "../states.js";
-import { decidingCauses } from "../summary/prose.js";
-import type { Summary } from "../summary/types.js";
-import { type FailureResults, titleUnder } from "./run-failures.js";
+} from "../improvement-text.ts";
+import { harmText } from "../phrases/harms.ts";
+import { fixesLoss } from "../risk-text.ts";
+import type { ExplainedState } from "../states.ts";
+import { decidingCauses } from "../summary/prose.ts";
+import type { Summary } from "../summary/types.ts";
+import { type FailureResults, titleUnder } from "./run-failures.ts";
 
 export interface Advice {
   /** Says whether the changes were simulated. */

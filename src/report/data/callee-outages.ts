@@ -11,9 +11,9 @@
  * As for an RTO, requests that fail again after a recovery are another outage, such as a dip when the failure is repaired.
  */
 
-import type { CauseRow } from "../../base/metrics/causes.js";
-import type { Replication } from "../../base/metrics/replication.js";
-import { SECOND } from "../../base/units/time.js";
+import type { CauseRow } from "../../base/metrics/causes.ts";
+import type { Replication } from "../../base/metrics/replication.ts";
+import { SECOND } from "../../base/units/time.ts";
 
 /** A shorter pause between two periods of failed requests is no recovery. It is the default of `recoveryHold`. */
 const PAUSE_MIN_US = 30 * SECOND;

@@ -1,9 +1,9 @@
 /** Chooses the range and the ticks of a chart's axis. */
 
-import { timeUnitUs } from "../../base/metrics/metric-text.js";
-import { decimalExponent } from "../../base/units/decimal.js";
-import { SECOND } from "../../base/units/time.js";
-import type { Estimate } from "./chart-types.js";
+import { timeUnitUs } from "../../base/metrics/metric-text.ts";
+import { decimalExponent } from "../../base/units/decimal.ts";
+import { SECOND } from "../../base/units/time.ts";
+import type { Estimate } from "./chart-types.ts";
 
 export interface Axis {
   readonly min: number;

@@ -1,8 +1,8 @@
 /** The numbers behind each chart, as the rows of a CSV file. The first row is the header. */
-import { present } from "../../base/assert.js";
-import type { RankedDifference } from "../../base/metrics/ranking.js";
-import { markedText } from "../comparison/marks.js";
-import type { ComparisonCell, ComparisonColumn, ComparisonTable } from "../comparison/types.js";
+import { present } from "../../base/assert.ts";
+import type { RankedDifference } from "../../base/metrics/ranking.ts";
+import { markedText } from "../comparison/marks.ts";
+import type { ComparisonCell, ComparisonColumn, ComparisonTable } from "../comparison/types.ts";
 import type {
   DifferenceData,
   DistributionGroup,
@@ -12,8 +12,8 @@ import type {
   ResponseChartData,
   TornadoChartData,
   TradeOffChartData,
-} from "./chart-types.js";
-import type { CsvCell } from "./csv.js";
+} from "./chart-types.ts";
+import type { CsvCell } from "./csv.ts";
 
 export type ChartTable = readonly (readonly CsvCell[])[];
 

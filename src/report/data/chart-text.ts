@@ -1,12 +1,12 @@
 /** Formats the values of the charts, for their labels and tooltips and for the large numbers. */
 
-import { preciseValueText, timeUnitUs } from "../../base/metrics/metric-text.js";
-import type { RankedDifference } from "../../base/metrics/ranking.js";
-import { cutDifference } from "../../base/metrics/value-bounds.js";
-import { decimalExponent } from "../../base/units/decimal.js";
-import { countText } from "../../base/words.js";
-import { closeAmountText } from "../summary/spread.js";
-import type { Estimate, Quantity } from "./chart-types.js";
+import { preciseValueText, timeUnitUs } from "../../base/metrics/metric-text.ts";
+import type { RankedDifference } from "../../base/metrics/ranking.ts";
+import { cutDifference } from "../../base/metrics/value-bounds.ts";
+import { decimalExponent } from "../../base/units/decimal.ts";
+import { countText } from "../../base/words.ts";
+import { closeAmountText } from "../summary/spread.ts";
+import type { Estimate, Quantity } from "./chart-types.ts";
 
 export const NO_VALUE = "–";
 

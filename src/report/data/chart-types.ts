@@ -1,7 +1,7 @@
 /** What the charts draw, as plain data. Numbers are in the unit of their metric, as in the CSV files. */
-import type { RankedDifference } from "../../base/metrics/ranking.js";
-import type { RunValue } from "../../base/metrics/replication.js";
-import type { Health } from "./report.js";
+import type { RankedDifference } from "../../base/metrics/ranking.ts";
+import type { RunValue } from "../../base/metrics/replication.ts";
+import type { Health } from "./report.ts";
 
 export interface Chart {
   readonly title: string;

@@ -6,24 +6,24 @@ import {
   type Severity,
   TRIAL_KINDS,
   type TrialKind,
-} from "../../base/check/result.js";
-import { type CheckReview, productionOf } from "../../base/check/review.js";
-import { counted } from "../../base/text-table.js";
-import { secondsText } from "../../base/units/duration-text.js";
-import { nameText } from "../../base/words.js";
-import { ruleOf } from "../../check/rules/list.js";
-import { isSerious } from "../../check/status.js";
-import { gateText } from "../check/gate.js";
-import { groupFindings, hintText } from "../check/groups.js";
-import { choiceText, missingText, OUTSIDE_TITLE, placedTitle } from "../check/production.js";
-import { outageLengthText } from "../check/single-replicas.js";
+} from "../../base/check/result.ts";
+import { type CheckReview, productionOf } from "../../base/check/review.ts";
+import { counted } from "../../base/text-table.ts";
+import { secondsText } from "../../base/units/duration-text.ts";
+import { nameText } from "../../base/words.ts";
+import { ruleOf } from "../../check/rules/list.ts";
+import { isSerious } from "../../check/status.ts";
+import { gateText } from "../check/gate.ts";
+import { groupFindings, hintText } from "../check/groups.ts";
+import { choiceText, missingText, OUTSIDE_TITLE, placedTitle } from "../check/production.ts";
+import { outageLengthText } from "../check/single-replicas.ts";
 import {
   GAPS_TITLE,
   HARMLESS_TITLE,
   LOST_TITLE,
   uncheckedParts,
   uncheckedTexts,
-} from "../check/unchecked.js";
+} from "../check/unchecked.ts";
 import {
   ADD_ONS_TITLE,
   addOnTexts,
@@ -34,8 +34,8 @@ import {
   fixText,
   lostTexts,
   outcomeText,
-} from "../check/words.js";
-import type { Health, LargeNumber, ReportBase } from "./report.js";
+} from "../check/words.ts";
+import type { Health, LargeNumber, ReportBase } from "./report.ts";
 
 const CHOICE_NAMES_MAX = 5;
 

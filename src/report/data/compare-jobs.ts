@@ -1,10 +1,10 @@
 /** The matrix that shows what became of the Jobs under each policy. */
 
-import type { ScenarioResults } from "../../assessment/scenario-results.js";
-import type { ConditionName } from "../../base/metrics/conditions.js";
-import { boundsText, subjectText } from "../../base/words.js";
-import type { AnyChart, HeatCell } from "./chart-types.js";
-import type { PolicySummary } from "./compare-matrices.js";
+import type { ScenarioResults } from "../../assessment/scenario-results.ts";
+import type { ConditionName } from "../../base/metrics/conditions.ts";
+import { boundsText, subjectText } from "../../base/words.ts";
+import type { AnyChart, HeatCell } from "./chart-types.ts";
+import type { PolicySummary } from "./compare-matrices.ts";
 
 /** The number of a CronJob's Jobs with each outcome in one run. A Job without a CronJob is counted alone. */
 type Outcomes = Readonly<Record<"completed" | "failed" | "unfinished" | "skipped", number>>;

@@ -1,13 +1,13 @@
 /** The matrices that show how each Service and each isolation rule fares under each policy. */
 
-import type { ScenarioResults } from "../../assessment/scenario-results.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { isolationResults, type RuleResult } from "../summary/facts/isolation.js";
-import { isHarmed, serviceState } from "../summary/services.js";
-import { PolicyResults, runValueText } from "../summary/spread.js";
-import type { ServiceRow, Summary } from "../summary/types.js";
-import type { AnyChart, HeatCell, HeatMapData } from "./chart-types.js";
-import { titleUnder } from "./run-failures.js";
+import type { ScenarioResults } from "../../assessment/scenario-results.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { isolationResults, type RuleResult } from "../summary/facts/isolation.ts";
+import { isHarmed, serviceState } from "../summary/services.ts";
+import { PolicyResults, runValueText } from "../summary/spread.ts";
+import type { ServiceRow, Summary } from "../summary/types.ts";
+import type { AnyChart, HeatCell, HeatMapData } from "./chart-types.ts";
+import { titleUnder } from "./run-failures.ts";
 
 /** One policy's part of a comparison. */
 export interface PolicySummary {

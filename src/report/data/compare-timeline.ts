@@ -1,7 +1,7 @@
 /** Joins the screens of several policies in the page, so that the report does not have to hold each line twice. */
-import { lowerCased } from "../summary/spread.js";
-import type { CompareReport } from "./compare.js";
-import type { RunScreenData } from "./run-screen.js";
+import { lowerCased } from "../summary/spread.ts";
+import type { CompareReport } from "./compare.ts";
+import type { RunScreenData } from "./run-screen.ts";
 
 /**
  * The series are those of the baseline, with the lines of all policies. Each policy contributes its worst run of each failure.

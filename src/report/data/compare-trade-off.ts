@@ -1,13 +1,13 @@
 /** Sets the two metrics in which the policies differ most against each other. */
-import type { MetricName } from "../../base/metrics/metric-table.js";
-import type { Ranking } from "../../base/metrics/ranking.js";
-import { listText } from "../../base/words.js";
-import type { StudyDetails } from "../experiment-details.js";
-import { showsDifference } from "../summary/ranking-text.js";
-import { metricTitle } from "../summary/spread.js";
-import type { AnyChart, TradeOffAxis } from "./chart-types.js";
-import { betterOf, estimateOf, exactEstimate } from "./estimate.js";
-import type { RankingSource } from "./ranking-chart.js";
+import type { MetricName } from "../../base/metrics/metric-table.ts";
+import type { Ranking } from "../../base/metrics/ranking.ts";
+import { listText } from "../../base/words.ts";
+import type { StudyDetails } from "../experiment-details.ts";
+import { showsDifference } from "../summary/ranking-text.ts";
+import { metricTitle } from "../summary/spread.ts";
+import type { AnyChart, TradeOffAxis } from "./chart-types.ts";
+import { betterOf, estimateOf, exactEstimate } from "./estimate.ts";
+import type { RankingSource } from "./ranking-chart.ts";
 
 /** The metrics of one list measure much the same thing. A name also covers those that start with it. */
 const TOPICS: readonly (readonly MetricName[])[] = [

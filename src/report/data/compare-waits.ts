@@ -1,11 +1,11 @@
 /** The distribution of waits under each policy, over all runs. */
 
-import type { ScenarioResults } from "../../assessment/scenario-results.js";
-import type { Ranking } from "../../base/metrics/ranking.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { WAIT_BUCKETS_S, type WaitHistogram } from "../../base/metrics/waits.js";
-import { capitalised, nameText, subjectText } from "../../base/words.js";
-import type { AnyChart, DistributionCurve, DistributionGroup } from "./chart-types.js";
+import type { ScenarioResults } from "../../assessment/scenario-results.ts";
+import type { Ranking } from "../../base/metrics/ranking.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { WAIT_BUCKETS_S, type WaitHistogram } from "../../base/metrics/waits.ts";
+import { capitalised, nameText, subjectText } from "../../base/words.ts";
+import type { AnyChart, DistributionCurve, DistributionGroup } from "./chart-types.ts";
 
 /** A shorter wait is only the scheduler's processing time. */
 const WAIT_MIN_S = 1;

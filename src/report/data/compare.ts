@@ -1,36 +1,36 @@
 /** The data of the report that compares scheduling policies. */
 
-import { comparedRuns } from "../../assessment/choice/policies/worst-failures.js";
+import { comparedRuns } from "../../assessment/choice/policies/worst-failures.ts";
 import {
   areObjectivesAssumed,
   resultsUnder,
   type ScenarioResults,
-} from "../../assessment/scenario-results.js";
-import { wholeRunMetric } from "../../base/metrics/before-failure.js";
-import { METRICS } from "../../base/metrics/metric-table.js";
-import type { Ranking } from "../../base/metrics/ranking.js";
-import { countText, listText } from "../../base/words.js";
-import { comparisonTexts, pageVerdictOf } from "../comparison/notes.js";
-import { clusterText, policyComparison } from "../comparison/policies.js";
-import type { ComparisonView } from "../comparison/types.js";
-import { measuredText } from "../recovery-text.js";
-import { EXACT_SENTENCES, showsDifference } from "../summary/ranking-text.js";
-import { closeAmountText, metricTitle } from "../summary/spread.js";
-import { summaryOf } from "../summary/summary.js";
-import type { AnyChart } from "./chart-types.js";
-import { jobMatrix } from "./compare-jobs.js";
-import { isolationMatrix, type PolicySummary, serviceMatrix } from "./compare-matrices.js";
-import { tradeOffChart } from "./compare-trade-off.js";
-import { waitChart } from "./compare-waits.js";
-import { differenceOf, furtherRankings } from "./difference.js";
-import { ganttChart } from "./gantt.js";
-import { limitFor, objectiveMatrix } from "./objective-matrix.js";
-import { type RankingSource, rankingChart, varies } from "./ranking-chart.js";
-import { type RecoveryData, recoveryOf } from "./recovery.js";
-import type { Note, ReportBase } from "./report.js";
-import { type RunReport, type RunReportInput, runReportOf } from "./run.js";
-import { titleUnder } from "./run-failures.js";
-import { userWaitChart } from "./user-waits.js";
+} from "../../assessment/scenario-results.ts";
+import { wholeRunMetric } from "../../base/metrics/before-failure.ts";
+import { METRICS } from "../../base/metrics/metric-table.ts";
+import type { Ranking } from "../../base/metrics/ranking.ts";
+import { countText, listText } from "../../base/words.ts";
+import { comparisonTexts, pageVerdictOf } from "../comparison/notes.ts";
+import { clusterText, policyComparison } from "../comparison/policies.ts";
+import type { ComparisonView } from "../comparison/types.ts";
+import { measuredText } from "../recovery-text.ts";
+import { EXACT_SENTENCES, showsDifference } from "../summary/ranking-text.ts";
+import { closeAmountText, metricTitle } from "../summary/spread.ts";
+import { summaryOf } from "../summary/summary.ts";
+import type { AnyChart } from "./chart-types.ts";
+import { jobMatrix } from "./compare-jobs.ts";
+import { isolationMatrix, type PolicySummary, serviceMatrix } from "./compare-matrices.ts";
+import { tradeOffChart } from "./compare-trade-off.ts";
+import { waitChart } from "./compare-waits.ts";
+import { differenceOf, furtherRankings } from "./difference.ts";
+import { ganttChart } from "./gantt.ts";
+import { limitFor, objectiveMatrix } from "./objective-matrix.ts";
+import { type RankingSource, rankingChart, varies } from "./ranking-chart.ts";
+import { type RecoveryData, recoveryOf } from "./recovery.ts";
+import type { Note, ReportBase } from "./report.ts";
+import { type RunReport, type RunReportInput, runReportOf } from "./run.ts";
+import { titleUnder } from "./run-failures.ts";
+import { userWaitChart } from "./user-waits.ts";
 
 export interface CompareReport extends ReportBase {
   readonly kind: "compare";

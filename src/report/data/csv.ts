@@ -1,5 +1,5 @@
 /** Formats the tables that a page offers for download. */
-import { asTextCell } from "../../base/csv-text.js";
+import { asTextCell } from "../../base/csv-text.ts";
 
 export type CsvCell = string | number | boolean | null;
 

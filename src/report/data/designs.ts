@@ -1,27 +1,27 @@
 /** The data of the report of `seatrial plan --layouts`, which uses the page of a plan. */
 
-import type { LayoutSketch } from "../../assessment/choice/layouts/layout-sketch.js";
-import { amountText } from "../../base/metrics/metric-text.js";
-import { VERSION } from "../../base/version.js";
-import { listText, nameText } from "../../base/words.js";
-import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
-import type { RatedDesign } from "../../capacity/designs/search.js";
-import { isIntact } from "../../capacity/designs/trial.js";
-import type { Model } from "../../cluster/model/model.js";
-import { currencyPrefix } from "../../kube/machines/currencies.js";
-import { caveatsOf } from "../../remedies/fixes/change-set.js";
-import { addedLatencyText, slowestService } from "../added-latency.js";
-import { designsComparison } from "../comparison/designs.js";
-import { comparisonTexts } from "../comparison/notes.js";
-import { designAnswer } from "../designs/answer.js";
-import { designChangeSentence } from "../designs/changes.js";
-import { failureColumns, recoveryIn, resultText, shownDesigns, writeLatencyOf } from "../designs/figures.js";
-import { designName, differenceText, moneyText, monthly } from "../designs/words.js";
-import { sketchOf } from "../layout-sketch.js";
-import type { AnyChart } from "./chart-types.js";
-import { exactEstimate } from "./estimate.js";
-import type { PlanReport } from "./plan.js";
-import type { LargeNumber, Note } from "./report.js";
+import type { LayoutSketch } from "../../assessment/choice/layouts/layout-sketch.ts";
+import { amountText } from "../../base/metrics/metric-text.ts";
+import { VERSION } from "../../base/version.ts";
+import { listText, nameText } from "../../base/words.ts";
+import type { DesignPlan } from "../../capacity/designs/plan-designs.ts";
+import type { RatedDesign } from "../../capacity/designs/search.ts";
+import { isIntact } from "../../capacity/designs/trial.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { currencyPrefix } from "../../kube/machines/currencies.ts";
+import { caveatsOf } from "../../remedies/fixes/change-set.ts";
+import { addedLatencyText, slowestService } from "../added-latency.ts";
+import { designsComparison } from "../comparison/designs.ts";
+import { comparisonTexts } from "../comparison/notes.ts";
+import { designAnswer } from "../designs/answer.ts";
+import { designChangeSentence } from "../designs/changes.ts";
+import { failureColumns, recoveryIn, resultText, shownDesigns, writeLatencyOf } from "../designs/figures.ts";
+import { designName, differenceText, moneyText, monthly } from "../designs/words.ts";
+import { sketchOf } from "../layout-sketch.ts";
+import type { AnyChart } from "./chart-types.ts";
+import { exactEstimate } from "./estimate.ts";
+import type { PlanReport } from "./plan.ts";
+import type { LargeNumber, Note } from "./report.ts";
 
 /** A longer list of files ends with their number. */
 const FILES_MAX = 12;

@@ -1,16 +1,16 @@
 /** Compares two variants of a scenario metric by metric: two policies, or the two sides of a what-if. */
 
-import type { MetricSummary } from "../../assessment/scenario-results.js";
-import { METRICS } from "../../base/metrics/metric-table.js";
-import type { MetricRef, RankedDifference, Ranking } from "../../base/metrics/ranking.js";
-import { countText } from "../../base/words.js";
-import { rankedMetric } from "../../experiments/results/rankings.js";
-import { isClearlyWorse, rankAll } from "../../experiments/statistics/ranking.js";
-import { shownMetrics } from "../shown-metrics.js";
-import { metricTitle } from "../summary/spread.js";
-import { significanceText } from "./chart-text.js";
-import type { DifferenceData, DifferenceRow, Estimate } from "./chart-types.js";
-import { directionOf, estimateOf, outcomeOf } from "./estimate.js";
+import type { MetricSummary } from "../../assessment/scenario-results.ts";
+import { METRICS } from "../../base/metrics/metric-table.ts";
+import type { MetricRef, RankedDifference, Ranking } from "../../base/metrics/ranking.ts";
+import { countText } from "../../base/words.ts";
+import { rankedMetric } from "../../experiments/results/rankings.ts";
+import { isClearlyWorse, rankAll } from "../../experiments/statistics/ranking.ts";
+import { shownMetrics } from "../shown-metrics.ts";
+import { metricTitle } from "../summary/spread.ts";
+import { significanceText } from "./chart-text.ts";
+import type { DifferenceData, DifferenceRow, Estimate } from "./chart-types.ts";
+import { directionOf, estimateOf, outcomeOf } from "./estimate.ts";
 
 /** The number of workloads or Services for which a metric is shown. */
 const SUBJECTS_MAX = 3;

@@ -1,13 +1,13 @@
 /** Converts the statistics of a metric into what the charts draw. */
 
-import type { ObjectiveMeasurement } from "../../assessment/judgement/judge.js";
-import type { MetricSummary } from "../../assessment/scenario-results.js";
-import { METRICS } from "../../base/metrics/metric-table.js";
-import type { RankedDifference } from "../../base/metrics/ranking.js";
-import type { RunValue } from "../../base/metrics/replication.js";
-import { infiniteText, unrecoveredFirst } from "../../base/metrics/run-values.js";
-import { boundedInterval } from "../../base/metrics/value-bounds.js";
-import type { ComparisonOutcome, Estimate, Limit } from "./chart-types.js";
+import type { ObjectiveMeasurement } from "../../assessment/judgement/judge.ts";
+import type { MetricSummary } from "../../assessment/scenario-results.ts";
+import { METRICS } from "../../base/metrics/metric-table.ts";
+import type { RankedDifference } from "../../base/metrics/ranking.ts";
+import type { RunValue } from "../../base/metrics/replication.ts";
+import { infiniteText, unrecoveredFirst } from "../../base/metrics/run-values.ts";
+import { boundedInterval } from "../../base/metrics/value-bounds.ts";
+import type { ComparisonOutcome, Estimate, Limit } from "./chart-types.ts";
 
 /** More single runs than this cannot be told apart in a chart. */
 const RUNS_MAX = 40;

@@ -1,14 +1,14 @@
 /** The heat map of an etcd study that varies two or more parameters. */
 
-import type { MetricRef } from "../../base/metrics/ranking.js";
-import type { VariantVerdict } from "../../experiments/execution/kind.js";
-import type { SummaryRow } from "../../experiments/statistics/summary.js";
-import { lowerCased } from "../summary/spread.js";
-import { estimateLines, meanText, NO_VALUE } from "./chart-text.js";
-import type { HeatCell, HeatMapData } from "./chart-types.js";
-import { estimateOf } from "./estimate.js";
-import { type EtcdResults, etcdMetricTitle } from "./etcd-results.js";
-import { heatScale } from "./heat-scale.js";
+import type { MetricRef } from "../../base/metrics/ranking.ts";
+import type { VariantVerdict } from "../../experiments/execution/kind.ts";
+import type { SummaryRow } from "../../experiments/statistics/summary.ts";
+import { lowerCased } from "../summary/spread.ts";
+import { estimateLines, meanText, NO_VALUE } from "./chart-text.ts";
+import type { HeatCell, HeatMapData } from "./chart-types.ts";
+import { estimateOf } from "./estimate.ts";
+import { type EtcdResults, etcdMetricTitle } from "./etcd-results.ts";
+import { heatScale } from "./heat-scale.ts";
 
 export interface EtcdMatrix {
   readonly chart: HeatMapData;

@@ -1,14 +1,14 @@
 /** Looks up the results of an etcd study by variant, for the parts of its report. */
 
-import { METRICS } from "../../base/metrics/metric-table.js";
-import type { MetricRef } from "../../base/metrics/ranking.js";
-import type { EtcdStudyModel } from "../../etcd/standalone/model.js";
-import type { EtcdExperimentResult } from "../../experiments/results/etcd-result.js";
-import { etcdRankedName } from "../../experiments/results/rankings.js";
-import { worstCandidate } from "../../experiments/statistics/ranking.js";
-import type { SummaryRow } from "../../experiments/statistics/summary.js";
-import { metricTitle } from "../summary/spread.js";
-import { SummaryIndex } from "../summary-index.js";
+import { METRICS } from "../../base/metrics/metric-table.ts";
+import type { MetricRef } from "../../base/metrics/ranking.ts";
+import type { EtcdStudyModel } from "../../etcd/standalone/model.ts";
+import type { EtcdExperimentResult } from "../../experiments/results/etcd-result.ts";
+import { etcdRankedName } from "../../experiments/results/rankings.ts";
+import { worstCandidate } from "../../experiments/statistics/ranking.ts";
+import type { SummaryRow } from "../../experiments/statistics/summary.ts";
+import { metricTitle } from "../summary/spread.ts";
+import { SummaryIndex } from "../summary-index.ts";
 
 export class EtcdResults {
   readonly study: EtcdStudyModel;

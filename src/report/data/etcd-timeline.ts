@@ -1,8 +1,8 @@
 /** The timeline of one run of an etcd study: its faults, each member's role and term, and the clients' outages. */
-import { durationText } from "../../base/units/duration-text.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { listText, nameText } from "../../base/words.js";
-import type { EtcdVariant } from "../../etcd/standalone/model.js";
+import { durationText } from "../../base/units/duration-text.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { listText, nameText } from "../../base/words.ts";
+import type { EtcdVariant } from "../../etcd/standalone/model.ts";
 import type {
   ElectionRow,
   EtcdHistory,
@@ -10,9 +10,9 @@ import type {
   MemberState,
   OccurrenceRow,
   OutagePeriods,
-} from "../../etcd/standalone/results.js";
-import type { Health } from "./report.js";
-import type { Lane, Mark, Segment, TimelineData, TimeRange } from "./timeline-types.js";
+} from "../../etcd/standalone/results.ts";
+import type { Health } from "./report.ts";
+import type { Lane, Mark, Segment, TimelineData, TimeRange } from "./timeline-types.ts";
 
 const STATES: Readonly<Record<MemberState, readonly [text: string, health: Health]>> = {
   down: ["down", "down"],

@@ -1,25 +1,25 @@
 /** The data of the report on an etcd study. */
 
-import { METRICS } from "../../base/metrics/metric-table.js";
-import type { MetricRef, Ranking } from "../../base/metrics/ranking.js";
-import type { RunValue } from "../../base/metrics/replication.js";
-import type { EtcdReplication } from "../../etcd/standalone/results.js";
-import type { VariantVerdict } from "../../experiments/execution/kind.js";
-import { etcdComparison, etcdVariantTable } from "../comparison/etcd.js";
-import { comparisonTexts, pageVerdictOf } from "../comparison/notes.js";
-import type { ComparisonTable, ComparisonView } from "../comparison/types.js";
-import type { EtcdDetails } from "../experiment-details.js";
-import { lowerCased, runValueText } from "../summary/spread.js";
-import { meanText, spreadNote } from "./chart-text.js";
-import type { AnyChart } from "./chart-types.js";
-import { estimateOf, worseRunFirst } from "./estimate.js";
-import { type EtcdMatrix, etcdMatrix } from "./etcd-matrix.js";
-import { EtcdResults, etcdMetricTitle } from "./etcd-results.js";
-import { etcdTimelineOf } from "./etcd-timeline.js";
-import { limitFor, objectiveMatrix, objectiveNumber } from "./objective-matrix.js";
-import { meanNotes, rankingChart } from "./ranking-chart.js";
-import type { LargeNumber, Note, ReportBase } from "./report.js";
-import type { TimelineData } from "./timeline-types.js";
+import { METRICS } from "../../base/metrics/metric-table.ts";
+import type { MetricRef, Ranking } from "../../base/metrics/ranking.ts";
+import type { RunValue } from "../../base/metrics/replication.ts";
+import type { EtcdReplication } from "../../etcd/standalone/results.ts";
+import type { VariantVerdict } from "../../experiments/execution/kind.ts";
+import { etcdComparison, etcdVariantTable } from "../comparison/etcd.ts";
+import { comparisonTexts, pageVerdictOf } from "../comparison/notes.ts";
+import type { ComparisonTable, ComparisonView } from "../comparison/types.ts";
+import type { EtcdDetails } from "../experiment-details.ts";
+import { lowerCased, runValueText } from "../summary/spread.ts";
+import { meanText, spreadNote } from "./chart-text.ts";
+import type { AnyChart } from "./chart-types.ts";
+import { estimateOf, worseRunFirst } from "./estimate.ts";
+import { type EtcdMatrix, etcdMatrix } from "./etcd-matrix.ts";
+import { EtcdResults, etcdMetricTitle } from "./etcd-results.ts";
+import { etcdTimelineOf } from "./etcd-timeline.ts";
+import { limitFor, objectiveMatrix, objectiveNumber } from "./objective-matrix.ts";
+import { meanNotes, rankingChart } from "./ranking-chart.ts";
+import type { LargeNumber, Note, ReportBase } from "./report.ts";
+import type { TimelineData } from "./timeline-types.ts";
 
 export interface EtcdReport extends ReportBase {
   readonly kind: "etcd";

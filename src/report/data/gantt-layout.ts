@@ -2,7 +2,7 @@
  * Lays out the Gantt chart in the browser. A node's row stands for all its CPU. A job takes its fraction of the row
  * from the gaps that are free when it starts, so it may be drawn in several pieces.
  */
-import type { GanttChartData, GanttJob } from "./chart-types.js";
+import type { GanttChartData, GanttJob } from "./chart-types.ts";
 
 /** `top` and `bottom` are in nodes: node 3 reaches from 3 to 4. */
 export interface GanttBar {

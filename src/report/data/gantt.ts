@@ -1,10 +1,10 @@
 /** The data of the Gantt chart, which shows one run of each policy. */
-import { amountText } from "../../base/metrics/metric-text.js";
-import type { JobRow } from "../../base/metrics/replication.js";
-import { MILLISECOND, type Micros } from "../../base/units/time.js";
-import { incidentsOf } from "../incidents.js";
-import type { AnyChart, GanttJob } from "./chart-types.js";
-import type { RunReportInput } from "./run.js";
+import { amountText } from "../../base/metrics/metric-text.ts";
+import type { JobRow } from "../../base/metrics/replication.ts";
+import { MILLISECOND, type Micros } from "../../base/units/time.ts";
+import { incidentsOf } from "../incidents.ts";
+import type { AnyChart, GanttJob } from "./chart-types.ts";
+import type { RunReportInput } from "./run.ts";
 
 /** Over all policies. A job takes about 50 bytes of the report. */
 const JOBS_MAX = 200_000;

@@ -7,14 +7,14 @@
  * a dossier.
  */
 
-import { type DisplayNames, displayNameOf, generatedKey } from "../../base/display-names.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { termFor } from "../../base/topology-terms.js";
-import { nameText } from "../../base/words.js";
-import { storeRulesOf } from "../../cluster/applications/rules/places.js";
-import type { Model } from "../../cluster/model/model.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { classifyFailure } from "../../scenario/failure-classes.js";
+import { type DisplayNames, displayNameOf, generatedKey } from "../../base/display-names.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { termFor } from "../../base/topology-terms.ts";
+import { nameText } from "../../base/words.ts";
+import { storeRulesOf } from "../../cluster/applications/rules/places.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { classifyFailure } from "../../scenario/failure-classes.ts";
 
 type Entry = readonly [word: string, text: string];
 

@@ -1,10 +1,10 @@
 /** The cells of a heat map that shows one metric for the variants of a Study or an EtcdStudy. */
 
-import type { MetricSummary } from "../../assessment/scenario-results.js";
-import type { MetricRef } from "../../base/metrics/ranking.js";
-import { estimateLines, meanText, spreadNote } from "./chart-text.js";
-import type { HeatCell } from "./chart-types.js";
-import { betterOf, estimateOf } from "./estimate.js";
+import type { MetricSummary } from "../../assessment/scenario-results.ts";
+import type { MetricRef } from "../../base/metrics/ranking.ts";
+import { estimateLines, meanText, spreadNote } from "./chart-text.ts";
+import type { HeatCell } from "./chart-types.ts";
+import { betterOf, estimateOf } from "./estimate.ts";
 
 export interface HeatScale {
   /** Explains the colours. */

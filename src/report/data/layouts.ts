@@ -1,6 +1,6 @@
 /** The data of the report that compares layouts. */
 
-import { missedIn } from "../../assessment/choice/layouts/layout-judgement.js";
+import { missedIn } from "../../assessment/choice/layouts/layout-judgement.ts";
 import {
   carriedFraction,
   cellOf,
@@ -10,33 +10,33 @@ import {
   lossesOf,
   outcomeOf,
   shortfallOf,
-} from "../../assessment/choice/layouts/layout-outcomes.js";
+} from "../../assessment/choice/layouts/layout-outcomes.ts";
 import {
   isRecommended,
   type LayoutRanking,
   rankLayouts,
-} from "../../assessment/choice/layouts/layout-ranking.js";
-import type { LayoutSketch } from "../../assessment/choice/layouts/layout-sketch.js";
-import type { LayoutCell, LayoutView } from "../../assessment/choice/layouts/layouts-view.js";
-import type { RatedLayout } from "../../assessment/choice/layouts/rated-layout.js";
-import type { ScenarioResults } from "../../assessment/scenario-results.js";
-import { amountText } from "../../base/metrics/metric-text.js";
-import { fractionText } from "../../base/metrics/remaining-capacity.js";
-import { countText, listText, nameText } from "../../base/words.js";
-import type { VariantVerdict } from "../../experiments/execution/kind.js";
-import { layoutsComparison } from "../comparison/layouts.js";
-import { comparisonTexts, pageVerdictOf } from "../comparison/notes.js";
-import type { ComparisonView } from "../comparison/types.js";
-import type { LayoutsDetails } from "../experiment-details.js";
-import { failuresByInterest } from "../layout-failures.js";
-import { hasStandIn, lossTexts, priceText, quorumText, storeName, timeParts, timeText } from "../layouts.js";
-import { lastingText, rpoCell, yearlyCell } from "../recovery-text.js";
-import { proseOf } from "../summary/prose.js";
-import { summaryOf } from "../summary/summary.js";
-import { NO_VALUE } from "./chart-text.js";
-import type { HeatCell, HeatMapData } from "./chart-types.js";
-import type { Health, LargeNumber, ReportBase } from "./report.js";
-import { type Breakdown, breakdownsOf } from "./run-breakdowns.js";
+} from "../../assessment/choice/layouts/layout-ranking.ts";
+import type { LayoutSketch } from "../../assessment/choice/layouts/layout-sketch.ts";
+import type { LayoutCell, LayoutView } from "../../assessment/choice/layouts/layouts-view.ts";
+import type { RatedLayout } from "../../assessment/choice/layouts/rated-layout.ts";
+import type { ScenarioResults } from "../../assessment/scenario-results.ts";
+import { amountText } from "../../base/metrics/metric-text.ts";
+import { fractionText } from "../../base/metrics/remaining-capacity.ts";
+import { countText, listText, nameText } from "../../base/words.ts";
+import type { VariantVerdict } from "../../experiments/execution/kind.ts";
+import { layoutsComparison } from "../comparison/layouts.ts";
+import { comparisonTexts, pageVerdictOf } from "../comparison/notes.ts";
+import type { ComparisonView } from "../comparison/types.ts";
+import type { LayoutsDetails } from "../experiment-details.ts";
+import { failuresByInterest } from "../layout-failures.ts";
+import { hasStandIn, lossTexts, priceText, quorumText, storeName, timeParts, timeText } from "../layouts.ts";
+import { lastingText, rpoCell, yearlyCell } from "../recovery-text.ts";
+import { proseOf } from "../summary/prose.ts";
+import { summaryOf } from "../summary/summary.ts";
+import { NO_VALUE } from "./chart-text.ts";
+import type { HeatCell, HeatMapData } from "./chart-types.ts";
+import type { Health, LargeNumber, ReportBase } from "./report.ts";
+import { type Breakdown, breakdownsOf } from "./run-breakdowns.ts";
 
 export interface LayoutsReport extends ReportBase {
   readonly kind: "layouts";

@@ -1,19 +1,19 @@
 /** Shows which policies or variants meet which objectives. */
 
-import type { ObjectiveMeasurement } from "../../assessment/judgement/judge.js";
-import { isMissed } from "../../assessment/judgement/judge.js";
-import { METRICS, type MetricTable } from "../../base/metrics/metric-table.js";
-import { boundText, valueNearBoundText } from "../../base/metrics/metric-text.js";
-import type { MetricRef } from "../../base/metrics/ranking.js";
-import { exceptionText, type ObjectiveSubjects } from "../../base/objective-subjects.js";
-import { listText, nameText } from "../../base/words.js";
-import { objectiveHealth, worstVerdict } from "../summary/objectives.js";
-import { metricTitle } from "../summary/spread.js";
-import { NO_VALUE } from "./chart-text.js";
-import type { AnyChart, HeatCell, Limit } from "./chart-types.js";
-import { limitOf } from "./estimate.js";
-import type { LargeNumber } from "./report.js";
-import { titleUnder } from "./run-failures.js";
+import type { ObjectiveMeasurement } from "../../assessment/judgement/judge.ts";
+import { isMissed } from "../../assessment/judgement/judge.ts";
+import { METRICS, type MetricTable } from "../../base/metrics/metric-table.ts";
+import { boundText, valueNearBoundText } from "../../base/metrics/metric-text.ts";
+import type { MetricRef } from "../../base/metrics/ranking.ts";
+import { exceptionText, type ObjectiveSubjects } from "../../base/objective-subjects.ts";
+import { listText, nameText } from "../../base/words.ts";
+import { objectiveHealth, worstVerdict } from "../summary/objectives.ts";
+import { metricTitle } from "../summary/spread.ts";
+import { NO_VALUE } from "./chart-text.ts";
+import type { AnyChart, HeatCell, Limit } from "./chart-types.ts";
+import { limitOf } from "./estimate.ts";
+import type { LargeNumber } from "./report.ts";
+import { titleUnder } from "./run-failures.ts";
 
 const OBJECTIVE_STATES = {
   ok: "met",

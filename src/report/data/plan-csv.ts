@@ -1,8 +1,8 @@
 /** Formats a table of a plan. */
-import type { DisplayNames } from "../../base/display-names.js";
-import type { Table } from "../../experiments/results/columns.js";
-import { withDisplayColumn } from "../../experiments/results/display-column.js";
-import { type CsvCell, csvText } from "./csv.js";
+import type { DisplayNames } from "../../base/display-names.ts";
+import type { Table } from "../../experiments/results/columns.ts";
+import { withDisplayColumn } from "../../experiments/results/display-column.ts";
+import { type CsvCell, csvText } from "./csv.ts";
 
 /** The first row is the header. */
 export function planCsv(

@@ -1,18 +1,18 @@
 /** The charts of a plan over several months. */
 
-import { counted } from "../../base/text-table.js";
-import { capitalised, listText } from "../../base/words.js";
-import type { MonthlyPlan, PlannedMonth } from "../../capacity/months/plan-months.js";
-import type { ResourceSeries } from "../../capacity/months/scarcity.js";
-import type { MultiPoolPlan } from "../../capacity/multi-pool-report.js";
-import { workersIn } from "../../capacity/pools.js";
-import { costToday, type Money } from "../plan/money.js";
-import { monthName } from "../plan/months.js";
-import { nodesText } from "../plan/multi-pool.js";
-import { poolNames, resourceName, unitOf } from "../plan/resources.js";
-import { lossesText, shortfallText } from "../plan/words.js";
-import type { AnyChart, ResponseLine } from "./chart-types.js";
-import { exactEstimate } from "./estimate.js";
+import { counted } from "../../base/text-table.ts";
+import { capitalised, listText } from "../../base/words.ts";
+import type { MonthlyPlan, PlannedMonth } from "../../capacity/months/plan-months.ts";
+import type { ResourceSeries } from "../../capacity/months/scarcity.ts";
+import type { MultiPoolPlan } from "../../capacity/multi-pool-report.ts";
+import { workersIn } from "../../capacity/pools.ts";
+import { costToday, type Money } from "../plan/money.ts";
+import { monthName } from "../plan/months.ts";
+import { nodesText } from "../plan/multi-pool.ts";
+import { poolNames, resourceName, unitOf } from "../plan/resources.ts";
+import { lossesText, shortfallText } from "../plan/words.ts";
+import type { AnyChart, ResponseLine } from "./chart-types.ts";
+import { exactEstimate } from "./estimate.ts";
 
 export function chartsOf(found: MultiPoolPlan, plan: MonthlyPlan, money: Money): AnyChart[] {
   const { report, terms } = found;

@@ -1,23 +1,23 @@
 /** The numbers and charts of a plan over several months, and its table `plan.csv`. */
 
 import { greatest, sum } from "d3-array";
-import { counted } from "../../base/text-table.js";
-import type { Commitment } from "../../capacity/months/costs.js";
-import type { MonthlyPlan, PlannedMonth } from "../../capacity/months/plan-months.js";
-import type { MultiPoolPlan } from "../../capacity/multi-pool-report.js";
-import type { CapacityPlan } from "../../capacity/plan-capacity.js";
-import { workersIn } from "../../capacity/pools.js";
-import { runningCostOf } from "../plan/budget.js";
-import { type Money, moneyOf } from "../plan/money.js";
-import { limitText, monthName, orderMonth, totalOf } from "../plan/months.js";
-import { purchasesOf } from "../plan/purchases.js";
-import { unitOf } from "../plan/resources.js";
-import type { CsvCell } from "./csv.js";
-import type { PlanFigures } from "./plan.js";
-import { planCsv } from "./plan-csv.js";
-import { chartsOf, isCostKnown, limitingPools } from "./plan-months-charts.js";
-import { dateOf } from "./plan-orders.js";
-import type { LargeNumber } from "./report.js";
+import { counted } from "../../base/text-table.ts";
+import type { Commitment } from "../../capacity/months/costs.ts";
+import type { MonthlyPlan, PlannedMonth } from "../../capacity/months/plan-months.ts";
+import type { MultiPoolPlan } from "../../capacity/multi-pool-report.ts";
+import type { CapacityPlan } from "../../capacity/plan-capacity.ts";
+import { workersIn } from "../../capacity/pools.ts";
+import { runningCostOf } from "../plan/budget.ts";
+import { type Money, moneyOf } from "../plan/money.ts";
+import { limitText, monthName, orderMonth, totalOf } from "../plan/months.ts";
+import { purchasesOf } from "../plan/purchases.ts";
+import { unitOf } from "../plan/resources.ts";
+import type { CsvCell } from "./csv.ts";
+import type { PlanFigures } from "./plan.ts";
+import { planCsv } from "./plan-csv.ts";
+import { chartsOf, isCostKnown, limitingPools } from "./plan-months-charts.ts";
+import { dateOf } from "./plan-orders.ts";
+import type { LargeNumber } from "./report.ts";
 
 export function monthsFigures(found: MultiPoolPlan, plan: MonthlyPlan): PlanFigures {
   const money = moneyOf(found.report);

@@ -1,19 +1,19 @@
 /** The numbers and charts of the search for the cheapest nodes of all pools. */
 
-import { counted } from "../../base/text-table.js";
-import { capitalised } from "../../base/words.js";
-import type { MultiPoolPlan, MultiPoolReport } from "../../capacity/multi-pool-report.js";
-import type { CheckedCounts } from "../../capacity/plan.js";
-import { workersIn } from "../../capacity/pools.js";
-import { costOf, countsText, pointOf } from "../../capacity/search/space.js";
-import type { Counts } from "../../placement/pools/counts.js";
-import { constraintsOf } from "../phrases/constraints.js";
-import { againstToday, costToday, type Money, moneyOf } from "../plan/money.js";
-import { lossesText, shortfallText } from "../plan/words.js";
-import type { AnyChart, Quantity, ResponsePoint } from "./chart-types.js";
-import { exactEstimate } from "./estimate.js";
-import type { PlanFigures } from "./plan.js";
-import type { LargeNumber } from "./report.js";
+import { counted } from "../../base/text-table.ts";
+import { capitalised } from "../../base/words.ts";
+import type { MultiPoolPlan, MultiPoolReport } from "../../capacity/multi-pool-report.ts";
+import type { CheckedCounts } from "../../capacity/plan.ts";
+import { workersIn } from "../../capacity/pools.ts";
+import { costOf, countsText, pointOf } from "../../capacity/search/space.ts";
+import type { Counts } from "../../placement/pools/counts.ts";
+import { constraintsOf } from "../phrases/constraints.ts";
+import { againstToday, costToday, type Money, moneyOf } from "../plan/money.ts";
+import { lossesText, shortfallText } from "../plan/words.ts";
+import type { AnyChart, Quantity, ResponsePoint } from "./chart-types.ts";
+import { exactEstimate } from "./estimate.ts";
+import type { PlanFigures } from "./plan.ts";
+import type { LargeNumber } from "./report.ts";
 
 /** Of more checks than this, the chart shows those whose cost is closest to the plan's. */
 const TRIALS_MAX = 150;

@@ -1,14 +1,14 @@
 /** The table `orders.csv` of a plan over several months. */
 
-import { isoMonthText } from "../../base/units/calendar.js";
-import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
-import type { MultiPoolPlan } from "../../capacity/multi-pool-report.js";
-import type { CapacityPlan } from "../../capacity/plan-capacity.js";
-import { centreOfPool } from "../../placement/pools/counts.js";
-import { moneyOf } from "../plan/money.js";
-import { neededFor } from "../plan/month-tables.js";
-import type { CsvCell } from "./csv.js";
-import { planCsv } from "./plan-csv.js";
+import { isoMonthText } from "../../base/units/calendar.ts";
+import type { MonthlyPlan } from "../../capacity/months/plan-months.ts";
+import type { MultiPoolPlan } from "../../capacity/multi-pool-report.ts";
+import type { CapacityPlan } from "../../capacity/plan-capacity.ts";
+import { centreOfPool } from "../../placement/pools/counts.ts";
+import { moneyOf } from "../plan/money.ts";
+import { neededFor } from "../plan/month-tables.ts";
+import type { CsvCell } from "./csv.ts";
+import { planCsv } from "./plan-csv.ts";
 
 const COLUMNS = [
   "orderByMonth",

@@ -1,16 +1,16 @@
 /** The numbers and charts of the search for the fewest nodes of one pool. */
 
-import { boundText } from "../../base/metrics/metric-text.js";
-import { counted } from "../../base/text-table.js";
-import { undecidedAt } from "../../capacity/certainty.js";
-import type { CountEvaluation, SinglePoolPlan } from "../../capacity/single-pool.js";
-import { type ObjectiveAtCount, objectivesAt } from "../plan/single-pool.js";
-import { spreadNote } from "./chart-text.js";
-import type { AnyChart, ResponsePoint } from "./chart-types.js";
-import { estimateOf, limitOf } from "./estimate.js";
-import { objectiveSubject, verdictValueText } from "./objective-matrix.js";
-import type { PlanFigures } from "./plan.js";
-import type { Health, LargeNumber } from "./report.js";
+import { boundText } from "../../base/metrics/metric-text.ts";
+import { counted } from "../../base/text-table.ts";
+import { undecidedAt } from "../../capacity/certainty.ts";
+import type { CountEvaluation, SinglePoolPlan } from "../../capacity/single-pool.ts";
+import { type ObjectiveAtCount, objectivesAt } from "../plan/single-pool.ts";
+import { spreadNote } from "./chart-text.ts";
+import type { AnyChart, ResponsePoint } from "./chart-types.ts";
+import { estimateOf, limitOf } from "./estimate.ts";
+import { objectiveSubject, verdictValueText } from "./objective-matrix.ts";
+import type { PlanFigures } from "./plan.ts";
+import type { Health, LargeNumber } from "./report.ts";
 
 export function singlePoolFigures(plan: SinglePoolPlan): PlanFigures {
   const today = plan.priced.now[plan.report.pool] ?? 0;

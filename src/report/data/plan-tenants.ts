@@ -1,12 +1,12 @@
 /** The table `tenants.csv` of a plan with prices. */
 
-import type { CapacityPlan } from "../../capacity/plan-capacity.js";
-import type { TenantCost } from "../../capacity/tenant-costs.js";
-import { moneyOf, pricesOfPlan } from "../plan/money.js";
-import { shownTenantCosts } from "../plan/tenants.js";
-import type { CsvCell } from "./csv.js";
-import { planCsv } from "./plan-csv.js";
-import { dateOf } from "./plan-orders.js";
+import type { CapacityPlan } from "../../capacity/plan-capacity.ts";
+import type { TenantCost } from "../../capacity/tenant-costs.ts";
+import { moneyOf, pricesOfPlan } from "../plan/money.ts";
+import { shownTenantCosts } from "../plan/tenants.ts";
+import type { CsvCell } from "./csv.ts";
+import { planCsv } from "./plan-csv.ts";
+import { dateOf } from "./plan-orders.ts";
 
 const COLUMNS = [
   "month",

@@ -1,7 +1,7 @@
 /** Writes `usage.csv`, which has the request, the use and the saving of each measured workload. */
-import type { DisplayNames } from "../../base/display-names.js";
-import { RESOURCES, type UsageReport } from "../../capacity/measured-use.js";
-import { planCsv } from "./plan-csv.js";
+import type { DisplayNames } from "../../base/display-names.ts";
+import { RESOURCES, type UsageReport } from "../../capacity/measured-use.ts";
+import { planCsv } from "./plan-csv.ts";
 
 const FIELDS = ["Request", "Use", "Peak", "Planned", "Saving"];
 

@@ -1,19 +1,19 @@
 /** The data of the report of `seatrial plan`. */
 
-import type { LayoutSketch } from "../../assessment/choice/layouts/layout-sketch.js";
-import type { CapacityPlan } from "../../capacity/plan-capacity.js";
-import type { ComparisonView } from "../comparison/types.js";
-import { planAnswer } from "../plan/answer.js";
-import { inputNotes } from "../plan/inputs.js";
-import { openingNotes } from "../plan/opening.js";
-import type { PlanBlock } from "../plan/questions.js";
-import { TENANTS_NOTE } from "../plan/tenants.js";
-import type { AnyChart } from "./chart-types.js";
-import { monthsFigures } from "./plan-months.js";
-import { multiPoolFigures } from "./plan-multi-pool.js";
-import { singlePoolFigures } from "./plan-single-pool.js";
-import type { LargeNumber, Note, ReportBase } from "./report.js";
-import { riskNotes } from "./risks.js";
+import type { LayoutSketch } from "../../assessment/choice/layouts/layout-sketch.ts";
+import type { CapacityPlan } from "../../capacity/plan-capacity.ts";
+import type { ComparisonView } from "../comparison/types.ts";
+import { planAnswer } from "../plan/answer.ts";
+import { inputNotes } from "../plan/inputs.ts";
+import { openingNotes } from "../plan/opening.ts";
+import type { PlanBlock } from "../plan/questions.ts";
+import { TENANTS_NOTE } from "../plan/tenants.ts";
+import type { AnyChart } from "./chart-types.ts";
+import { monthsFigures } from "./plan-months.ts";
+import { multiPoolFigures } from "./plan-multi-pool.ts";
+import { singlePoolFigures } from "./plan-single-pool.ts";
+import type { LargeNumber, Note, ReportBase } from "./report.ts";
+import { riskNotes } from "./risks.ts";
 
 export interface PlanReport extends ReportBase {
   readonly kind: "plan";

@@ -1,14 +1,14 @@
 /** Turns rankings of policies or variants into charts and into the large numbers of a verdict. */
 
-import type { MetricSummary } from "../../assessment/scenario-results.js";
-import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
-import { capitalised, listText } from "../../base/words.js";
-import { lacksMean, showsDifference, tieSentences } from "../summary/ranking-text.js";
-import { metricTitle } from "../summary/spread.js";
-import { differenceParts, meanText, quantityText, significanceText, spreadNote } from "./chart-text.js";
-import type { AnyChart, Estimate, Limit, Quantity } from "./chart-types.js";
-import { betterOf, estimateOf, outcomeOf } from "./estimate.js";
-import type { LargeNumber } from "./report.js";
+import type { MetricSummary } from "../../assessment/scenario-results.ts";
+import type { RankedRow, Ranking } from "../../base/metrics/ranking.ts";
+import { capitalised, listText } from "../../base/words.ts";
+import { lacksMean, showsDifference, tieSentences } from "../summary/ranking-text.ts";
+import { metricTitle } from "../summary/spread.ts";
+import { differenceParts, meanText, quantityText, significanceText, spreadNote } from "./chart-text.ts";
+import type { AnyChart, Estimate, Limit, Quantity } from "./chart-types.ts";
+import { betterOf, estimateOf, outcomeOf } from "./estimate.ts";
+import type { LargeNumber } from "./report.ts";
 
 /** A ranking with the statistics of its candidates. */
 export interface RankingSource {

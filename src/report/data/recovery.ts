@@ -1,11 +1,11 @@
 /** The recovery table that opens a report, with every value formatted. */
 
-import { decidingRow } from "../../assessment/judgement/recovery-order.js";
-import { areObjectivesAssumed, type ScenarioResults } from "../../assessment/scenario-results.js";
-import { nameText, rangeText } from "../../base/words.js";
-import { hasLostData } from "../../outages/data-losses.js";
-import type { FailureOutcome, RecoveryRow, RecoveryTable } from "../../outages/types.js";
-import { failureCount, failureGroups, worstStores } from "../failure-groups.js";
+import { decidingRow } from "../../assessment/judgement/recovery-order.ts";
+import { areObjectivesAssumed, type ScenarioResults } from "../../assessment/scenario-results.ts";
+import { nameText, rangeText } from "../../base/words.ts";
+import { hasLostData } from "../../outages/data-losses.ts";
+import type { FailureOutcome, RecoveryRow, RecoveryTable } from "../../outages/types.ts";
+import { failureCount, failureGroups, worstStores } from "../failure-groups.ts";
 import {
   availabilityText,
   awaitsRepair,
@@ -26,9 +26,9 @@ import {
   UNSEARCHED_NOTE,
   yearlyCell,
   yearlySentences,
-} from "../recovery-text.js";
-import { NO_VALUE } from "./chart-text.js";
-import type { Health } from "./report.js";
+} from "../recovery-text.ts";
+import { NO_VALUE } from "./chart-text.ts";
+import type { Health } from "./report.ts";
 
 export interface RecoveryData {
   /** The columns that follow the failure's name. The last one is the result. */

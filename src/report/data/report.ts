@@ -1,15 +1,15 @@
 /** The data that a report embeds. It is plain JSON, and `kind` selects the page that renders it. */
 
-import type { VerdictStatus } from "../../assessment/label.js";
-import type { DisplayNames } from "../../base/display-names.js";
-import type { TextTable } from "../../base/text-table.js";
-import type { CheckReport } from "./check.js";
-import type { CompareReport } from "./compare.js";
-import type { EtcdReport } from "./etcd.js";
-import type { LayoutsReport } from "./layouts.js";
-import type { PlanReport } from "./plan.js";
-import type { RunReport } from "./run.js";
-import type { StudyReport } from "./study.js";
+import type { VerdictStatus } from "../../assessment/label.ts";
+import type { DisplayNames } from "../../base/display-names.ts";
+import type { TextTable } from "../../base/text-table.ts";
+import type { CheckReport } from "./check.ts";
+import type { CompareReport } from "./compare.ts";
+import type { EtcdReport } from "./etcd.ts";
+import type { LayoutsReport } from "./layouts.ts";
+import type { PlanReport } from "./plan.ts";
+import type { RunReport } from "./run.ts";
+import type { StudyReport } from "./study.ts";
 
 export type ReportData =
   // One line for each kind of page in ui/pages/pages.tsx.

@@ -1,10 +1,10 @@
 /** The risks of placements on a page, each with its fix and the command that repeats it. */
 
-import type { WitnessFile } from "../../assessment/challenge/risks.js";
-import { doubtClause } from "../doubt-text.js";
-import { riskGroups, witnessCommand } from "../risk-text.js";
-import type { Answer } from "../summary/types.js";
-import type { Note } from "./report.js";
+import type { WitnessFile } from "../../assessment/challenge/risks.ts";
+import { doubtClause } from "../doubt-text.ts";
+import { riskGroups, witnessCommand } from "../risk-text.ts";
+import type { Answer } from "../summary/types.ts";
+import type { Note } from "./report.ts";
 
 interface Challenged extends Partial<Pick<Answer, "rankings">> {
   readonly placements?: Answer["placements"] | undefined;

@@ -3,15 +3,15 @@
  * over runs is not shown, because it can describe a recovery that no run had.
  */
 
-import { isChosen } from "../../assessment/challenge/chosen-runs.js";
-import { CAPACITY_STAGES, USER_STAGES } from "../../base/metrics/recovery-breakdown.js";
-import type { FailureRow, Replication } from "../../base/metrics/replication.js";
-import { worseFirst } from "../../base/metrics/run-values.js";
-import { SECOND } from "../../base/units/time.js";
-import { nameText } from "../../base/words.js";
-import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
-import { stageLabel } from "./timeline-recovery.js";
-import type { StageGroup } from "./timeline-types.js";
+import { isChosen } from "../../assessment/challenge/chosen-runs.ts";
+import { CAPACITY_STAGES, USER_STAGES } from "../../base/metrics/recovery-breakdown.ts";
+import type { FailureRow, Replication } from "../../base/metrics/replication.ts";
+import { worseFirst } from "../../base/metrics/run-values.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { nameText } from "../../base/words.ts";
+import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.ts";
+import { stageLabel } from "./timeline-recovery.ts";
+import type { StageGroup } from "./timeline-types.ts";
 
 export interface Breakdown {
   /** What has recovered at the end: the success rate or the number of replicas. */

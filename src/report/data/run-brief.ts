@@ -1,21 +1,21 @@
 /** The parts that only the short report of a scenario with objectives or failures has. */
 
-import type { VerdictStatus } from "../../assessment/label.js";
-import { secondsText } from "../../base/units/duration-text.js";
-import { listText } from "../../base/words.js";
-import type { FailureOutcome } from "../../outages/types.js";
-import { withCourses } from "../course-text.js";
-import { type MarginText, marginRows, marginsNote } from "../margin-text.js";
-import { type PlaceholderNames, restsOnSentences } from "../print/placeholder-text.js";
-import type { PlaceholderValue } from "../print/placeholders.js";
-import { assumedSentences } from "../summary/closing-text.js";
-import { decidingCauses, objectiveResultCell } from "../summary/prose.js";
-import type { ObjectiveResult, Summary } from "../summary/types.js";
-import type { Chart } from "./chart-types.js";
-import { type Course, coursesOf, stageCourses } from "./run-courses.js";
-import type { FailureResults } from "./run-failures.js";
-import { type ServiceTable, showsObjective } from "./service-table.js";
-import { placeText } from "./verdict.js";
+import type { VerdictStatus } from "../../assessment/label.ts";
+import { secondsText } from "../../base/units/duration-text.ts";
+import { listText } from "../../base/words.ts";
+import type { FailureOutcome } from "../../outages/types.ts";
+import { withCourses } from "../course-text.ts";
+import { type MarginText, marginRows, marginsNote } from "../margin-text.ts";
+import { type PlaceholderNames, restsOnSentences } from "../print/placeholder-text.ts";
+import type { PlaceholderValue } from "../print/placeholders.ts";
+import { assumedSentences } from "../summary/closing-text.ts";
+import { decidingCauses, objectiveResultCell } from "../summary/prose.ts";
+import type { ObjectiveResult, Summary } from "../summary/types.ts";
+import type { Chart } from "./chart-types.ts";
+import { type Course, coursesOf, stageCourses } from "./run-courses.ts";
+import type { FailureResults } from "./run-failures.ts";
+import { type ServiceTable, showsObjective } from "./service-table.ts";
+import { placeText } from "./verdict.ts";
 
 export interface Brief {
   /** The missed ones come first. */

@@ -1,6 +1,6 @@
 /** The causes of failed requests, as the report lists them. */
-import { causeText, mainCauses, settingText } from "../summary/prose.js";
-import type { Summary } from "../summary/types.js";
+import { causeText, mainCauses, settingText } from "../summary/prose.ts";
+import type { Summary } from "../summary/types.ts";
 
 export interface Cause {
   /** Of all failed requests. */

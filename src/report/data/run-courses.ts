@@ -1,13 +1,13 @@
 /** The timelines of the recoveries in a report. */
-import { secondsText } from "../../base/units/duration-text.js";
-import { SECOND } from "../../base/units/time.js";
-import { nameText } from "../../base/words.js";
-import type { FailureOutcome } from "../../outages/types.js";
-import { type CourseTable, recoveryCourse, wayBackCourse, withCourses } from "../course-text.js";
-import { aftermathSentences } from "../disaster-text.js";
-import { shownStages } from "../phrases/stages.js";
-import type { WorstRun } from "../summary/types.js";
-import type { FailureResults } from "./run-failures.js";
+import { secondsText } from "../../base/units/duration-text.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { nameText } from "../../base/words.ts";
+import type { FailureOutcome } from "../../outages/types.ts";
+import { type CourseTable, recoveryCourse, wayBackCourse, withCourses } from "../course-text.ts";
+import { aftermathSentences } from "../disaster-text.ts";
+import { shownStages } from "../phrases/stages.ts";
+import type { WorstRun } from "../summary/types.ts";
+import type { FailureResults } from "./run-failures.ts";
 
 export interface Course {
   readonly failure: string;

@@ -1,7 +1,7 @@
 /** Divides the results by failure, so that no table or chart of a page mixes the runs of unlike failures. */
-import { resultsUnder, type ScenarioResults } from "../../assessment/scenario-results.js";
-import { summaryOf } from "../summary/summary.js";
-import type { Summary } from "../summary/types.js";
+import { resultsUnder, type ScenarioResults } from "../../assessment/scenario-results.ts";
+import { summaryOf } from "../summary/summary.ts";
+import type { Summary } from "../summary/types.ts";
 
 export interface FailureResults {
   /** It is undefined unless the failures take turns. */

@@ -1,7 +1,7 @@
 /** What the panel beside the topology shows until the reader selects something. */
-import type { Highlight } from "../summary/facts/fact.js";
-import { unstated } from "../summary/prose.js";
-import type { Summary } from "../summary/types.js";
+import type { Highlight } from "../summary/facts/fact.ts";
+import { unstated } from "../summary/prose.ts";
+import type { Summary } from "../summary/types.ts";
 
 const FINDINGS_MAX = 4;
 

@@ -1,20 +1,20 @@
 /** The data of the first screen of a run report: the runs that can be replayed, and the timeline. */
 
-import { isChosen } from "../../assessment/challenge/chosen-runs.js";
-import { formatSubject, parseSubject, qualifiedName } from "../../base/metrics/subject.js";
-import { capitalised } from "../../base/words.js";
-import { failureOfRun } from "../../experiments/statistics/failure-runs.js";
-import { furtherPlaybacks, reportPlaybacks, worstPlaybacks } from "../playback/choose-runs.js";
-import { openingSeconds } from "../playback/moments.js";
-import type { Playback } from "../playback/playback.js";
-import { chosenRunClause } from "../state-text.js";
-import { isHarmed } from "../summary/services.js";
-import type { Summary } from "../summary/types.js";
-import type { RunReportInput } from "./run.js";
-import type { FailureResults } from "./run-failures.js";
-import { timelineOf } from "./timeline.js";
-import { runTimelineOf } from "./timeline-run.js";
-import type { RunId, RunTimeline, TimelineData } from "./timeline-types.js";
+import { isChosen } from "../../assessment/challenge/chosen-runs.ts";
+import { formatSubject, parseSubject, qualifiedName } from "../../base/metrics/subject.ts";
+import { capitalised } from "../../base/words.ts";
+import { failureOfRun } from "../../experiments/statistics/failure-runs.ts";
+import { furtherPlaybacks, reportPlaybacks, worstPlaybacks } from "../playback/choose-runs.ts";
+import { openingSeconds } from "../playback/moments.ts";
+import type { Playback } from "../playback/playback.ts";
+import { chosenRunClause } from "../state-text.ts";
+import { isHarmed } from "../summary/services.ts";
+import type { Summary } from "../summary/types.ts";
+import type { RunReportInput } from "./run.ts";
+import type { FailureResults } from "./run-failures.ts";
+import { timelineOf } from "./timeline.ts";
+import { runTimelineOf } from "./timeline-run.ts";
+import type { RunId, RunTimeline, TimelineData } from "./timeline-types.ts";
 
 export interface RunScreenData {
   readonly timeline: TimelineData;

@@ -1,22 +1,22 @@
 /** Says which run is behind a cell of the table of services, when that run shows the outage, and what caused it. */
 
-import { isChosen } from "../../assessment/challenge/chosen-runs.js";
-import type { Risk } from "../../assessment/challenge/risks.js";
-import type { ScenarioResults } from "../../assessment/scenario-results.js";
-import { SECOND } from "../../base/units/time.js";
-import { capitalised, nameText } from "../../base/words.js";
-import { rankCauses } from "../causes.js";
-import type { CourseTable } from "../course-text.js";
-import { incidentSentence, incidentsOf } from "../incidents.js";
-import { OPENING_DELAY_SECONDS } from "../playback/moments.js";
-import { riskClause, riskFixText } from "../risk-text.js";
-import { chosenRunClause } from "../state-text.js";
-import { lossCauseIn } from "../summary/facts/data.js";
-import { decidingCauses } from "../summary/prose.js";
-import { recoveryStages } from "../summary/worst-run.js";
-import { lastCauses } from "./callee-outages.js";
-import { stageTable } from "./run-courses.js";
-import type { JudgedValue } from "./service-cells.js";
+import { isChosen } from "../../assessment/challenge/chosen-runs.ts";
+import type { Risk } from "../../assessment/challenge/risks.ts";
+import type { ScenarioResults } from "../../assessment/scenario-results.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { capitalised, nameText } from "../../base/words.ts";
+import { rankCauses } from "../causes.ts";
+import type { CourseTable } from "../course-text.ts";
+import { incidentSentence, incidentsOf } from "../incidents.ts";
+import { OPENING_DELAY_SECONDS } from "../playback/moments.ts";
+import { riskClause, riskFixText } from "../risk-text.ts";
+import { chosenRunClause } from "../state-text.ts";
+import { lossCauseIn } from "../summary/facts/data.ts";
+import { decidingCauses } from "../summary/prose.ts";
+import { recoveryStages } from "../summary/worst-run.ts";
+import { lastCauses } from "./callee-outages.ts";
+import { stageTable } from "./run-courses.ts";
+import type { JudgedValue } from "./service-cells.ts";
 
 export interface CellEvidence {
   /** For example `Run 3` or `A trial on a sampled placement`. It is "" if no run has a value. */

@@ -1,24 +1,24 @@
 /** The value of one Service or store under one failure, with the state that the assessment has given it. */
 
-import { openMisses } from "../../assessment/challenge/risk-reasons.js";
-import type { Risk, SubjectMiss } from "../../assessment/challenge/risks.js";
-import { reportedDoubt } from "../../assessment/doubts/findings.js";
-import { isMissed, isTested, type ObjectiveMeasurement } from "../../assessment/judgement/judge.js";
-import type { Reason, ReasonKind } from "../../assessment/judgement/reasons.js";
-import { areObjectivesAssumed, type ScenarioResults } from "../../assessment/scenario-results.js";
-import { selects } from "../../base/failures/failure-selectors.js";
-import { amountText, shortBoundText, valueNearBoundText } from "../../base/metrics/metric-text.js";
-import { boundsAny } from "../../base/objective-subjects.js";
-import { failureOfRun } from "../../experiments/statistics/failure-runs.js";
-import type { FailureOutcome } from "../../outages/types.js";
-import type { Objective } from "../../scenario/objectives.js";
-import { doubtClause } from "../doubt-text.js";
-import { rtoCell, storeCell } from "../recovery-text.js";
-import { worstVerdict } from "../summary/objectives.js";
-import type { Summary } from "../summary/types.js";
-import { type CalleeDowntime, type CallGraph, calleeDowntimes, downtimeRank } from "./callee-outages.js";
-import { CELL_STATES, type CellState } from "./service-states.js";
-import type { TableSubject } from "./service-subjects.js";
+import { openMisses } from "../../assessment/challenge/risk-reasons.ts";
+import type { Risk, SubjectMiss } from "../../assessment/challenge/risks.ts";
+import { reportedDoubt } from "../../assessment/doubts/findings.ts";
+import { isMissed, isTested, type ObjectiveMeasurement } from "../../assessment/judgement/judge.ts";
+import type { Reason, ReasonKind } from "../../assessment/judgement/reasons.ts";
+import { areObjectivesAssumed, type ScenarioResults } from "../../assessment/scenario-results.ts";
+import { selects } from "../../base/failures/failure-selectors.ts";
+import { amountText, shortBoundText, valueNearBoundText } from "../../base/metrics/metric-text.ts";
+import { boundsAny } from "../../base/objective-subjects.ts";
+import { failureOfRun } from "../../experiments/statistics/failure-runs.ts";
+import type { FailureOutcome } from "../../outages/types.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import { doubtClause } from "../doubt-text.ts";
+import { rtoCell, storeCell } from "../recovery-text.ts";
+import { worstVerdict } from "../summary/objectives.ts";
+import type { Summary } from "../summary/types.ts";
+import { type CalleeDowntime, type CallGraph, calleeDowntimes, downtimeRank } from "./callee-outages.ts";
+import { CELL_STATES, type CellState } from "./service-states.ts";
+import type { TableSubject } from "./service-subjects.ts";
 
 export interface JudgedValue extends Value {
   readonly subject: TableSubject;

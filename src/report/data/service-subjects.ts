@@ -1,13 +1,13 @@
 /** Finds the rows of the table of services. */
 
-import type { ScenarioResults } from "../../assessment/scenario-results.js";
-import { formatSubject } from "../../base/metrics/subject.js";
-import { nameText } from "../../base/words.js";
-import type { Model } from "../../cluster/model/model.js";
-import { workloadsBehind } from "../../cluster/model/request-rates.js";
-import { worstStores } from "../failure-groups.js";
-import type { Summary } from "../summary/types.js";
-import type { CallGraph } from "./callee-outages.js";
+import type { ScenarioResults } from "../../assessment/scenario-results.ts";
+import { formatSubject } from "../../base/metrics/subject.ts";
+import { nameText } from "../../base/words.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { workloadsBehind } from "../../cluster/model/request-rates.ts";
+import { worstStores } from "../failure-groups.ts";
+import type { Summary } from "../summary/types.ts";
+import type { CallGraph } from "./callee-outages.ts";
 
 export interface TableSubject {
   /** For example `service/shop/web` or `statefulset/shop/db`. */

@@ -9,21 +9,21 @@
  * centre b is. Its cell under "Centre" says 6m, is missed, and refers to that run of the challenge.
  */
 
-import type { VerdictStatus } from "../../assessment/label.js";
-import type { ScenarioResults } from "../../assessment/scenario-results.js";
-import { present } from "../../base/assert.js";
-import { FAILURE_CLASSES, type FailureClass } from "../../base/failures/failure-selectors.js";
-import { capitalised } from "../../base/words.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { FailureOutcome } from "../../outages/types.js";
-import { classNoun } from "../failure-groups.js";
-import { partialNodeLosses } from "../print/untried.js";
-import { statedObjectives } from "../summary/objectives.js";
-import type { ObjectiveResult, Summary } from "../summary/types.js";
-import { type CellEvidence, evidenceOf } from "./service-causes.js";
-import { type JudgedValue, judgedValue, worseValueFirst } from "./service-cells.js";
-import { CELL_STATES, type CellState } from "./service-states.js";
-import { type TableSubject, tableSubjects } from "./service-subjects.js";
+import type { VerdictStatus } from "../../assessment/label.ts";
+import type { ScenarioResults } from "../../assessment/scenario-results.ts";
+import { present } from "../../base/assert.ts";
+import { FAILURE_CLASSES, type FailureClass } from "../../base/failures/failure-selectors.ts";
+import { capitalised } from "../../base/words.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { FailureOutcome } from "../../outages/types.ts";
+import { classNoun } from "../failure-groups.ts";
+import { partialNodeLosses } from "../print/untried.ts";
+import { statedObjectives } from "../summary/objectives.ts";
+import type { ObjectiveResult, Summary } from "../summary/types.ts";
+import { type CellEvidence, evidenceOf } from "./service-causes.ts";
+import { type JudgedValue, judgedValue, worseValueFirst } from "./service-cells.ts";
+import { CELL_STATES, type CellState } from "./service-states.ts";
+import { type TableSubject, tableSubjects } from "./service-subjects.ts";
 
 export interface ServiceTable {
   /** The titles of the kinds of failure, the smallest loss first. */

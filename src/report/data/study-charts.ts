@@ -1,16 +1,16 @@
 /** The charts that show how a study's metrics respond to its parameters. */
 
-import type { MetricRef, RankedDifference, Ranking } from "../../base/metrics/ranking.js";
-import { parseDuration, SECOND } from "../../base/units/time.js";
-import { valueIndicesOf } from "../../experiments/execution/study-plan.js";
-import { comparisonsAmong, testedDifference } from "../../experiments/statistics/clearly-better.js";
-import { isOf, type TornadoRow, type VariantRow } from "../../experiments/statistics/study-summary.js";
-import type { StudyDetails } from "../experiment-details.js";
-import { lowerCased, metricTitle } from "../summary/spread.js";
-import type { AnyChart } from "./chart-types.js";
-import { estimateOf, outcomeOf } from "./estimate.js";
-import { extent, heatScale } from "./heat-scale.js";
-import type { RankingSource } from "./ranking-chart.js";
+import type { MetricRef, RankedDifference, Ranking } from "../../base/metrics/ranking.ts";
+import { parseDuration, SECOND } from "../../base/units/time.ts";
+import { valueIndicesOf } from "../../experiments/execution/study-plan.ts";
+import { comparisonsAmong, testedDifference } from "../../experiments/statistics/clearly-better.ts";
+import { isOf, type TornadoRow, type VariantRow } from "../../experiments/statistics/study-summary.ts";
+import type { StudyDetails } from "../experiment-details.ts";
+import { lowerCased, metricTitle } from "../summary/spread.ts";
+import type { AnyChart } from "./chart-types.ts";
+import { estimateOf, outcomeOf } from "./estimate.ts";
+import { extent, heatScale } from "./heat-scale.ts";
+import type { RankingSource } from "./ranking-chart.ts";
 
 /** Parameters with more values than this are thinned out in a tornado chart and a heat map. */
 const VALUES_MAX = 12;

@@ -1,21 +1,21 @@
 /** The data of the report on a Study. */
 
-import { METRICS } from "../../base/metrics/metric-table.js";
-import { counted } from "../../base/text-table.js";
-import { variantNamer } from "../../experiments/results/rankings.js";
-import type { Confirmation } from "../../experiments/results/tuning.js";
-import { isOf } from "../../experiments/statistics/study-summary.js";
-import { summarise } from "../../experiments/statistics/summary.js";
-import { comparisonTexts, pageVerdictOf } from "../comparison/notes.js";
-import type { ComparisonView } from "../comparison/types.js";
-import { variantComparison } from "../comparison/variants.js";
-import type { StudyDetails } from "../experiment-details.js";
-import type { AnyChart } from "./chart-types.js";
-import { gainAgainstRto } from "./compare-trade-off.js";
-import { limitFor, objectiveMatrix } from "./objective-matrix.js";
-import { type RankingSource, rankingChart, rankingNumbers } from "./ranking-chart.js";
-import type { LargeNumber, ReportBase } from "./report.js";
-import { interactionChart, isOrdered, responseCharts, tornadoChart } from "./study-charts.js";
+import { METRICS } from "../../base/metrics/metric-table.ts";
+import { counted } from "../../base/text-table.ts";
+import { variantNamer } from "../../experiments/results/rankings.ts";
+import type { Confirmation } from "../../experiments/results/tuning.ts";
+import { isOf } from "../../experiments/statistics/study-summary.ts";
+import { summarise } from "../../experiments/statistics/summary.ts";
+import { comparisonTexts, pageVerdictOf } from "../comparison/notes.ts";
+import type { ComparisonView } from "../comparison/types.ts";
+import { variantComparison } from "../comparison/variants.ts";
+import type { StudyDetails } from "../experiment-details.ts";
+import type { AnyChart } from "./chart-types.ts";
+import { gainAgainstRto } from "./compare-trade-off.ts";
+import { limitFor, objectiveMatrix } from "./objective-matrix.ts";
+import { type RankingSource, rankingChart, rankingNumbers } from "./ranking-chart.ts";
+import type { LargeNumber, ReportBase } from "./report.ts";
+import { interactionChart, isOrdered, responseCharts, tornadoChart } from "./study-charts.ts";
 
 export interface StudyReport extends ReportBase {
   readonly kind: "study";

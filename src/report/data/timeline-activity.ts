@@ -1,5 +1,5 @@
 /** Finds the part of a long run in which anything happens, such as the arrivals of a short trace. */
-import type { TimelineData, TimeRange } from "./timeline-types.js";
+import type { TimelineData, TimeRange } from "./timeline-types.ts";
 
 const STEPS_MIN = 6;
 

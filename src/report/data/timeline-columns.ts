@@ -1,10 +1,10 @@
 /** Names the columns of timeseries.csv, and orders them by how much they say about the scenario. */
 
-import type { SeriesTable } from "../../base/metrics/replication.js";
-import { parseSubject, qualifiedName } from "../../base/metrics/subject.js";
-import { nameText } from "../../base/words.js";
-import { resourceTitle } from "../summary/spread.js";
-import type { Series } from "./timeline-types.js";
+import type { SeriesTable } from "../../base/metrics/replication.ts";
+import { parseSubject, qualifiedName } from "../../base/metrics/subject.ts";
+import { nameText } from "../../base/words.ts";
+import { resourceTitle } from "../summary/spread.ts";
+import type { Series } from "./timeline-types.ts";
 
 export type ColumnTitle = Pick<Series, "id" | "label" | "subject" | "service" | "unit">;
 

@@ -1,12 +1,12 @@
 /** The lanes of the timeline besides the recovery stages: why requests failed, and what rollouts and drains did. */
 
-import type { CauseRow } from "../../base/metrics/causes.js";
-import { type ConditionName, type ConditionRow, conditionCauseText } from "../../base/metrics/conditions.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { SECOND } from "../../base/units/time.js";
-import { capitalised, countText, nameText } from "../../base/words.js";
-import { causeText } from "../phrases/roots.js";
-import type { Lane, Segment } from "./timeline-types.js";
+import type { CauseRow } from "../../base/metrics/causes.ts";
+import { type ConditionName, type ConditionRow, conditionCauseText } from "../../base/metrics/conditions.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { capitalised, countText, nameText } from "../../base/words.ts";
+import { causeText } from "../phrases/roots.ts";
+import type { Lane, Segment } from "./timeline-types.ts";
 
 /** A period is left out if it explains less than this fraction of a Service's failed requests. */
 const CAUSE_FRACTION_MIN = 0.005;

@@ -1,7 +1,7 @@
 /** Exports what the timeline shows as CSV. */
-import { csvText } from "./csv.js";
-import { entryAt } from "./timeline-lines.js";
-import type { Lane, Line, Mark, Series, TimeRange } from "./timeline-types.js";
+import { csvText } from "./csv.ts";
+import { entryAt } from "./timeline-lines.ts";
+import type { Lane, Line, Mark, Series, TimeRange } from "./timeline-types.ts";
 
 /**
  * Returns the rows of timeseries.csv for one column, for the intervals that overlap `range`. A downsampled run

@@ -1,6 +1,6 @@
 /** Stores a time series as a step function, and reduces it without losing its extremes. */
-import { countBelow } from "../../base/units/lists.js";
-import type { Line, RunGroup } from "./timeline-types.js";
+import { countBelow } from "../../base/units/lists.ts";
+import type { Line, RunGroup } from "./timeline-types.ts";
 
 /** The precision of timeseries.csv. Rounding also hides the noise that time-weighted means have in their last bits. */
 const SIGNIFICANT_DIGITS = 9;

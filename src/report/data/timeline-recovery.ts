@@ -6,12 +6,12 @@ import {
   USER_STAGES,
   type UserSpan,
   type UserStage,
-} from "../../base/metrics/recovery-breakdown.js";
-import { type FailureRow, outageStartUs, type Replication } from "../../base/metrics/replication.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { SECOND } from "../../base/units/time.js";
-import { countText, nameText } from "../../base/words.js";
-import type { Lane, Segment, StageGroup } from "./timeline-types.js";
+} from "../../base/metrics/recovery-breakdown.ts";
+import { type FailureRow, outageStartUs, type Replication } from "../../base/metrics/replication.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { countText, nameText } from "../../base/words.ts";
+import type { Lane, Segment, StageGroup } from "./timeline-types.ts";
 
 /** What each stage waits for, in a few words, and the group that gives it its colour. */
 const STAGE_LABELS: Readonly<Record<UserStage | CapacityStage, readonly [string, StageGroup]>> = {

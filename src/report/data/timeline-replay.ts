@@ -1,8 +1,8 @@
 /** Adds what only a replay knows to the timeline of a run: the state of etcd, and the events. */
-import { etcdLanes } from "../playback/lanes.js";
-import { failureEvents, type PlaybackEvent, playbackEvents } from "../playback/moments.js";
-import type { Playback } from "../playback/playback.js";
-import type { Mark, RunTimeline } from "./timeline-types.js";
+import { etcdLanes } from "../playback/lanes.ts";
+import { failureEvents, type PlaybackEvent, playbackEvents } from "../playback/moments.ts";
+import type { Playback } from "../playback/playback.ts";
+import type { Mark, RunTimeline } from "./timeline-types.ts";
 
 /** Events within this time of the first are one mark, so that "Next event" does not step by microseconds. */
 const GROUP_SECONDS = 1;

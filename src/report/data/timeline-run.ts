@@ -1,13 +1,13 @@
 /** Builds the lanes, the marks and the opening range of the timeline for one run. */
-import { FAILURE_KINDS } from "../../base/failures/failure-kinds.js";
-import { CAUSES } from "../../base/metrics/conditions.js";
-import { type InjectedFailure, outageStartUs, type Replication } from "../../base/metrics/replication.js";
-import { SECOND } from "../../base/units/time.js";
-import { listText } from "../../base/words.js";
-import { textIn } from "../playback/clusters.js";
-import { causeLanes, conditionLanes } from "./timeline-conditions.js";
-import { recoveryLanes } from "./timeline-recovery.js";
-import type { Lane, Mark, RunTimeline, Segment, TimeRange } from "./timeline-types.js";
+import { FAILURE_KINDS } from "../../base/failures/failure-kinds.ts";
+import { CAUSES } from "../../base/metrics/conditions.ts";
+import { type InjectedFailure, outageStartUs, type Replication } from "../../base/metrics/replication.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { listText } from "../../base/words.ts";
+import { textIn } from "../playback/clusters.ts";
+import { causeLanes, conditionLanes } from "./timeline-conditions.ts";
+import { recoveryLanes } from "./timeline-recovery.ts";
+import type { Lane, Mark, RunTimeline, Segment, TimeRange } from "./timeline-types.ts";
 
 export type TimelineRun = Pick<Replication, "policy" | "replication" | "failures"> &
   Partial<

@@ -1,5 +1,5 @@
 /** What the timeline draws, as plain data. All times are in seconds from the start of the run. */
-import type { Health } from "./report.js";
+import type { Health } from "./report.ts";
 
 export interface TimeRange {
   readonly from: number;

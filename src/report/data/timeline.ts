@@ -1,12 +1,12 @@
 /** Builds the data of the timeline from the runs of a scenario. */
 
-import type { SeriesTable } from "../../base/metrics/replication.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { failureOfRun } from "../../experiments/statistics/failure-runs.js";
-import { chosenColumns, columnTitle, withCost } from "./timeline-columns.js";
-import { bandOf, downsampled, lineOf } from "./timeline-lines.js";
-import { runTimelineOf, type TimelineRun } from "./timeline-run.js";
-import type { Line, RunGroup, RunId, Series, TimelineData, TimeRange } from "./timeline-types.js";
+import type { SeriesTable } from "../../base/metrics/replication.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { failureOfRun } from "../../experiments/statistics/failure-runs.ts";
+import { chosenColumns, columnTitle, withCost } from "./timeline-columns.ts";
+import { bandOf, downsampled, lineOf } from "./timeline-lines.ts";
+import { runTimelineOf, type TimelineRun } from "./timeline-run.ts";
+import type { Line, RunGroup, RunId, Series, TimelineData, TimeRange } from "./timeline-types.ts";
 
 export interface TimelineInput {
   readonly name: string;

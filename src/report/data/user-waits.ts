@@ -1,9 +1,9 @@
 /** The matrix of the mean wait of each user under each policy. */
 
-import { userWaits } from "../../assessment/choice/policies/user-waits.js";
-import type { ScenarioResults } from "../../assessment/scenario-results.js";
-import { waitText } from "../summary/spread.js";
-import type { AnyChart } from "./chart-types.js";
+import { userWaits } from "../../assessment/choice/policies/user-waits.ts";
+import type { ScenarioResults } from "../../assessment/scenario-results.ts";
+import { waitText } from "../summary/spread.ts";
+import type { AnyChart } from "./chart-types.ts";
 
 export function userWaitChart(input: Pick<ScenarioResults, "summary" | "policies">): AnyChart[] {
   const waits = input.policies.map((policy) => userWaits(input, policy));

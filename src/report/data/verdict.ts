@@ -1,7 +1,7 @@
 /** Turns a summary into the verdict at the top of a page. */
-import { type Assumption, placeholderSentences, shownFileOf } from "../../base/assumption.js";
-import type { Answer } from "../summary/types.js";
-import type { LargeNumber, VerdictData } from "./report.js";
+import { type Assumption, placeholderSentences, shownFileOf } from "../../base/assumption.ts";
+import type { Answer } from "../summary/types.ts";
+import type { LargeNumber, VerdictData } from "./report.ts";
 
 /** The verdict of any experiment. */
 export function verdictOf(

@@ -1,16 +1,16 @@
 /** Compares a scenario without and with a change, under each failure, and puts first what changed most. */
 
-import type { MetricSummary } from "../../assessment/scenario-results.js";
-import { present } from "../../base/assert.js";
-import { isUnfinishedDrain } from "../../base/metrics/conditions.js";
-import type { MetricRef } from "../../base/metrics/ranking.js";
-import type { Replication } from "../../base/metrics/replication.js";
-import { failureOfRun } from "../../experiments/statistics/failure-runs.js";
-import { summarise } from "../../experiments/statistics/summary.js";
-import type { DifferenceData, DifferenceRow } from "./chart-types.js";
-import { differenceOf, furtherRankings, keyOf } from "./difference.js";
-import { exactEstimate } from "./estimate.js";
-import { titleUnder } from "./run-failures.js";
+import type { MetricSummary } from "../../assessment/scenario-results.ts";
+import { present } from "../../base/assert.ts";
+import { isUnfinishedDrain } from "../../base/metrics/conditions.ts";
+import type { MetricRef } from "../../base/metrics/ranking.ts";
+import type { Replication } from "../../base/metrics/replication.ts";
+import { failureOfRun } from "../../experiments/statistics/failure-runs.ts";
+import { summarise } from "../../experiments/statistics/summary.ts";
+import type { DifferenceData, DifferenceRow } from "./chart-types.ts";
+import { differenceOf, furtherRankings, keyOf } from "./difference.ts";
+import { exactEstimate } from "./estimate.ts";
+import { titleUnder } from "./run-failures.ts";
 
 /** One side of a what-if. Both sides must have had the same random seed. */
 export interface Side {

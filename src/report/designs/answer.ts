@@ -1,23 +1,23 @@
 /** The answer of `seatrial plan --layouts`, as sentences and tables that the terminal and the report share. */
 
-import type { Reason } from "../../assessment/judgement/reasons.js";
-import { selectorsText } from "../../base/failures/failure-selectors.js";
-import type { TextTable } from "../../base/text-table.js";
-import { countText, listText } from "../../base/words.js";
-import { worstLike } from "../../capacity/designs/misses.js";
-import type { ChosenDesign, DesignPlan } from "../../capacity/designs/plan-designs.js";
-import type { RatedDesign } from "../../capacity/designs/search.js";
-import type { DesignAlternative } from "../../capacity/designs/trade-offs.js";
-import { judgeDesign } from "../../capacity/plan-evidence.js";
-import { addedLatencyText } from "../added-latency.js";
-import { type PlanOpening, planOpening } from "../plan/opening.js";
-import { conditionText, refutingCircumstance } from "../plan/risks.js";
-import { omissionSentence } from "../summary/omissions.js";
-import { assumptionsOf } from "./assumptions.js";
-import { designReasonSentence, notesOf, unsearchedTexts } from "./caveats.js";
-import { changesFromToday, type DesignChange, storeTexts } from "./changes.js";
-import { shownDesigns, writeLatencyOf } from "./figures.js";
-import { improvedVerdict, improvementTexts, stricterOf } from "./improvement.js";
+import type { Reason } from "../../assessment/judgement/reasons.ts";
+import { selectorsText } from "../../base/failures/failure-selectors.ts";
+import type { TextTable } from "../../base/text-table.ts";
+import { countText, listText } from "../../base/words.ts";
+import { worstLike } from "../../capacity/designs/misses.ts";
+import type { ChosenDesign, DesignPlan } from "../../capacity/designs/plan-designs.ts";
+import type { RatedDesign } from "../../capacity/designs/search.ts";
+import type { DesignAlternative } from "../../capacity/designs/trade-offs.ts";
+import { judgeDesign } from "../../capacity/plan-evidence.ts";
+import { addedLatencyText } from "../added-latency.ts";
+import { type PlanOpening, planOpening } from "../plan/opening.ts";
+import { conditionText, refutingCircumstance } from "../plan/risks.ts";
+import { omissionSentence } from "../summary/omissions.ts";
+import { assumptionsOf } from "./assumptions.ts";
+import { designReasonSentence, notesOf, unsearchedTexts } from "./caveats.ts";
+import { changesFromToday, type DesignChange, storeTexts } from "./changes.ts";
+import { shownDesigns, writeLatencyOf } from "./figures.ts";
+import { improvedVerdict, improvementTexts, stricterOf } from "./improvement.ts";
 import {
   changedObjectiveText,
   designName,
@@ -29,7 +29,7 @@ import {
   moneyText,
   monthly,
   objectiveText,
-} from "./words.js";
+} from "./words.ts";
 
 export interface DesignAnswer extends PlanOpening {
   /** Why the designs in the table fail. Those that are cheaper than the answer come first. */

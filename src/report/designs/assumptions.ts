@@ -1,15 +1,15 @@
-import { type Assumption, assumed } from "../../base/assumption.js";
-import { selectorsText } from "../../base/failures/failure-selectors.js";
-import { assumptionPhrases } from "../../base/released-assumptions.js";
-import { listText, nameText } from "../../base/words.js";
-import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
-import { currentCounts } from "../../capacity/pools.js";
-import { externalPricePerHour } from "../../cluster/model/prices.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { FENCE_TIME } from "../../scenario/applications/runbook-steps.js";
-import { recoversHome } from "../../scenario/designs/arrangement.js";
-import { fullReference } from "../../scenario/scalars.js";
-import { layoutName, omissionText } from "./words.js";
+import { type Assumption, assumed } from "../../base/assumption.ts";
+import { selectorsText } from "../../base/failures/failure-selectors.ts";
+import { assumptionPhrases } from "../../base/released-assumptions.ts";
+import { listText, nameText } from "../../base/words.ts";
+import type { DesignPlan } from "../../capacity/designs/plan-designs.ts";
+import { currentCounts } from "../../capacity/pools.ts";
+import { externalPricePerHour } from "../../cluster/model/prices.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { FENCE_TIME } from "../../scenario/applications/runbook-steps.ts";
+import { recoversHome } from "../../scenario/designs/arrangement.ts";
+import { fullReference } from "../../scenario/scalars.ts";
+import { layoutName, omissionText } from "./words.ts";
 
 /** Returns phrases, because the answer's list is that of plan.json. */
 export function assumptionsOf(plan: DesignPlan): string[] {

@@ -1,26 +1,26 @@
 /** What limits the answer of `seatrial plan --layouts`: the sentences for its reasons, and its notes. */
 
-import type { Reason, ReasonKind } from "../../assessment/judgement/reasons.js";
-import { placeholderSentences } from "../../base/assumption.js";
-import { fractionText } from "../../base/metrics/remaining-capacity.js";
-import { boundedBy } from "../../base/objective-subjects.js";
-import { sortTexts } from "../../base/units/lists.js";
-import { listText, nameText } from "../../base/words.js";
-import { isAmong } from "../../capacity/designs/goal.js";
-import type { ChosenDesign, DesignPlan } from "../../capacity/designs/plan-designs.js";
-import type { RatedDesign } from "../../capacity/designs/search.js";
-import type { Conflicting } from "../../capacity/designs/trade-offs.js";
-import { isIntact } from "../../capacity/designs/trial.js";
-import { recoverySteps } from "../../cluster/applications/rules/recovery-steps.js";
-import { DATA_METRICS } from "../../experiments/runner/objectives.js";
-import { recoversHome } from "../../scenario/designs/arrangement.js";
-import { fixedStores } from "../../scenario/designs/placed-steps.js";
-import { isOnLatency } from "../../scenario/objectives.js";
-import { calleeSentence } from "../uncovered-text.js";
-import { unmodelledStores } from "./assumptions.js";
-import { storeTexts } from "./changes.js";
-import { stricterOf } from "./improvement.js";
-import { uncoveredTexts } from "./uncovered.js";
+import type { Reason, ReasonKind } from "../../assessment/judgement/reasons.ts";
+import { placeholderSentences } from "../../base/assumption.ts";
+import { fractionText } from "../../base/metrics/remaining-capacity.ts";
+import { boundedBy } from "../../base/objective-subjects.ts";
+import { sortTexts } from "../../base/units/lists.ts";
+import { listText, nameText } from "../../base/words.ts";
+import { isAmong } from "../../capacity/designs/goal.ts";
+import type { ChosenDesign, DesignPlan } from "../../capacity/designs/plan-designs.ts";
+import type { RatedDesign } from "../../capacity/designs/search.ts";
+import type { Conflicting } from "../../capacity/designs/trade-offs.ts";
+import { isIntact } from "../../capacity/designs/trial.ts";
+import { recoverySteps } from "../../cluster/applications/rules/recovery-steps.ts";
+import { DATA_METRICS } from "../../experiments/runner/objectives.ts";
+import { recoversHome } from "../../scenario/designs/arrangement.ts";
+import { fixedStores } from "../../scenario/designs/placed-steps.ts";
+import { isOnLatency } from "../../scenario/objectives.ts";
+import { calleeSentence } from "../uncovered-text.ts";
+import { unmodelledStores } from "./assumptions.ts";
+import { storeTexts } from "./changes.ts";
+import { stricterOf } from "./improvement.ts";
+import { uncoveredTexts } from "./uncovered.ts";
 import {
   changedObjectiveText,
   designName,
@@ -29,7 +29,7 @@ import {
   monthly,
   monthlyPriceText,
   objectiveText,
-} from "./words.js";
+} from "./words.ts";
 
 /** {@link uncoveredTexts} states the reasons of these kinds in more detail. */
 const UNCOVERED_KINDS: readonly ReasonKind[] = ["lastingOutage", "dataLoss", "uncoveredOutage"];

@@ -1,22 +1,22 @@
 /** Says what has to change to get from today's design to another. */
 
-import type { LayoutSketch } from "../../assessment/choice/layouts/layout-sketch.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { sortTexts } from "../../base/units/lists.js";
-import { capitalised, countText, listText, nameText } from "../../base/words.js";
-import type { Design } from "../../capacity/designs/design.js";
-import { liftedRules } from "../../capacity/designs/lifted-rules.js";
-import { recoverySeconds } from "../../capacity/designs/misses.js";
-import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
-import type { RatedDesign } from "../../capacity/designs/search.js";
-import { type DesignTrial, isIntact } from "../../capacity/designs/trial.js";
-import { currentCounts } from "../../capacity/pools.js";
-import type { Model } from "../../cluster/model/model.js";
-import { hasOneCluster, isBuiltLater } from "../../scenario/designs/arrangement.js";
-import { acrossClustersOf, movedPrimary, replicationOf } from "../../scenario/designs/replication.js";
-import { fencedForGood, runbooksOf } from "../../scenario/designs/runbooks.js";
-import type { StoreChoice } from "../../scenario/designs/stores.js";
-import { sketchOf } from "../layout-sketch.js";
+import type { LayoutSketch } from "../../assessment/choice/layouts/layout-sketch.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { sortTexts } from "../../base/units/lists.ts";
+import { capitalised, countText, listText, nameText } from "../../base/words.ts";
+import type { Design } from "../../capacity/designs/design.ts";
+import { liftedRules } from "../../capacity/designs/lifted-rules.ts";
+import { recoverySeconds } from "../../capacity/designs/misses.ts";
+import type { DesignPlan } from "../../capacity/designs/plan-designs.ts";
+import type { RatedDesign } from "../../capacity/designs/search.ts";
+import { type DesignTrial, isIntact } from "../../capacity/designs/trial.ts";
+import { currentCounts } from "../../capacity/pools.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { hasOneCluster, isBuiltLater } from "../../scenario/designs/arrangement.ts";
+import { acrossClustersOf, movedPrimary, replicationOf } from "../../scenario/designs/replication.ts";
+import { fencedForGood, runbooksOf } from "../../scenario/designs/runbooks.ts";
+import type { StoreChoice } from "../../scenario/designs/stores.ts";
+import { sketchOf } from "../layout-sketch.ts";
 
 export interface DesignChange {
   /** What changes, such as `etcd` or the names of stores. A change without it is a clause. */

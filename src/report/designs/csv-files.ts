@@ -1,20 +1,20 @@
 /** The CSV files of `seatrial plan --layouts`. Together they have every figure of its screen. */
 
-import { nameText } from "../../base/words.js";
-import { isMissed, missesIn, recoverySeconds, valuesOf } from "../../capacity/designs/misses.js";
-import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
-import type { RatedDesign } from "../../capacity/designs/search.js";
-import { type DesignAlternative, worstValue } from "../../capacity/designs/trade-offs.js";
-import type { DesignTrial } from "../../capacity/designs/trial.js";
-import { countsText } from "../../capacity/search/space.js";
-import type { Counts } from "../../placement/pools/counts.js";
-import { slowestService } from "../added-latency.js";
-import type { CsvCell } from "../data/csv.js";
-import { planCsv } from "../data/plan-csv.js";
-import { storeTexts } from "./changes.js";
-import { recoveryIn, writeLatencyOf } from "./figures.js";
-import { stricterOf } from "./improvement.js";
-import { designName, etcdText, missText, monthly, objectiveText } from "./words.js";
+import { nameText } from "../../base/words.ts";
+import { isMissed, missesIn, recoverySeconds, valuesOf } from "../../capacity/designs/misses.ts";
+import type { DesignPlan } from "../../capacity/designs/plan-designs.ts";
+import type { RatedDesign } from "../../capacity/designs/search.ts";
+import { type DesignAlternative, worstValue } from "../../capacity/designs/trade-offs.ts";
+import type { DesignTrial } from "../../capacity/designs/trial.ts";
+import { countsText } from "../../capacity/search/space.ts";
+import type { Counts } from "../../placement/pools/counts.ts";
+import { slowestService } from "../added-latency.ts";
+import type { CsvCell } from "../data/csv.ts";
+import { planCsv } from "../data/plan-csv.ts";
+import { storeTexts } from "./changes.ts";
+import { recoveryIn, writeLatencyOf } from "./figures.ts";
+import { stricterOf } from "./improvement.ts";
+import { designName, etcdText, missText, monthly, objectiveText } from "./words.ts";
 
 /** The columns of `designs.csv`, and the keys of a design in `plan.json`. */
 export function designRow(rated: RatedDesign, plan: DesignPlan) {

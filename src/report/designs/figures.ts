@@ -1,11 +1,11 @@
 /** The figures by which designs are compared. */
 
-import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
-import { termFor } from "../../base/topology-terms.js";
-import { missedObjectives, recoverySeconds } from "../../capacity/designs/misses.js";
-import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
-import type { RatedDesign } from "../../capacity/designs/search.js";
-import type { DesignTrial } from "../../capacity/designs/trial.js";
+import type { ClassifiedFailure } from "../../base/failures/failure-selectors.ts";
+import { termFor } from "../../base/topology-terms.ts";
+import { missedObjectives, recoverySeconds } from "../../capacity/designs/misses.ts";
+import type { DesignPlan } from "../../capacity/designs/plan-designs.ts";
+import type { RatedDesign } from "../../capacity/designs/search.ts";
+import type { DesignTrial } from "../../capacity/designs/trial.ts";
 
 type TriedFailure = Pick<DesignTrial, "failure">;
 

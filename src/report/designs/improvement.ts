@@ -1,9 +1,9 @@
 /** Says what the known fixes reach on the chosen design, or on the nearest one. */
-import { listText } from "../../base/words.js";
-import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
-import { type DesignAlternative, worstValue } from "../../capacity/designs/trade-offs.js";
-import { changeText } from "../../remedies/fixes/change-set.js";
-import { designPhrase, metricValue, monthlyPriceText, objectiveText } from "./words.js";
+import { listText } from "../../base/words.ts";
+import type { DesignPlan } from "../../capacity/designs/plan-designs.ts";
+import { type DesignAlternative, worstValue } from "../../capacity/designs/trade-offs.ts";
+import { changeText } from "../../remedies/fixes/change-set.ts";
+import { designPhrase, metricValue, monthlyPriceText, objectiveText } from "./words.ts";
 
 /** The design for a stricter objective. That with fixes takes the place of one that is dearer and no better. */
 export function stricterOf(

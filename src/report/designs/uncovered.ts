@@ -6,18 +6,18 @@
  * then lost writes. For example, with an RTO but no RPO, it names the writes that a database loses.
  */
 
-import { isOutage } from "../../assessment/judgement/harms.js";
-import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
-import { amountText } from "../../base/metrics/metric-text.js";
-import { boundedBy } from "../../base/objective-subjects.js";
-import { nameText } from "../../base/words.js";
-import { type Goal, isAmong } from "../../capacity/designs/goal.js";
-import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
-import type { RatedDesign } from "../../capacity/designs/search.js";
-import type { DesignTrial } from "../../capacity/designs/trial.js";
-import { DATA_METRICS } from "../../experiments/runner/objectives.js";
-import { hasLostData } from "../../outages/data-losses.js";
-import { outagesText } from "../phrases/harms.js";
+import { isOutage } from "../../assessment/judgement/harms.ts";
+import type { ClassifiedFailure } from "../../base/failures/failure-selectors.ts";
+import { amountText } from "../../base/metrics/metric-text.ts";
+import { boundedBy } from "../../base/objective-subjects.ts";
+import { nameText } from "../../base/words.ts";
+import { type Goal, isAmong } from "../../capacity/designs/goal.ts";
+import type { DesignPlan } from "../../capacity/designs/plan-designs.ts";
+import type { RatedDesign } from "../../capacity/designs/search.ts";
+import type { DesignTrial } from "../../capacity/designs/trial.ts";
+import { DATA_METRICS } from "../../experiments/runner/objectives.ts";
+import { hasLostData } from "../../outages/data-losses.ts";
+import { outagesText } from "../phrases/harms.ts";
 
 /** Returns one sentence, or none if the objectives cover every harm. */
 export function uncoveredTexts({ trials }: RatedDesign, { goal }: Pick<DesignPlan, "goal">): string[] {

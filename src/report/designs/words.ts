@@ -1,29 +1,29 @@
 /** Names designs, objectives and misses in the words of the report of `seatrial plan --layouts`. */
 
-import { selectorsText } from "../../base/failures/failure-selectors.js";
-import { METRICS } from "../../base/metrics/metric-table.js";
-import { amountText, shortBoundText } from "../../base/metrics/metric-text.js";
-import { pendingReasonText } from "../../base/metrics/pending-reasons.js";
-import { fractionText } from "../../base/metrics/remaining-capacity.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { exceptionText } from "../../base/objective-subjects.js";
-import { termFor } from "../../base/topology-terms.js";
-import { sumOf } from "../../base/units/lists.js";
-import { HOURS_PER_MONTH } from "../../base/units/time.js";
-import { countText, listText, nameText } from "../../base/words.js";
-import type { LayoutOmission } from "../../capacity/designs/candidates.js";
-import type { Design } from "../../capacity/designs/design.js";
-import type { DesignMiss } from "../../capacity/designs/misses.js";
-import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
-import type { RatedDesign } from "../../capacity/designs/search.js";
-import { NO_FAILURE } from "../../capacity/designs/trial.js";
-import { DATA_METRICS } from "../../experiments/runner/objectives.js";
-import { currencyPrefix } from "../../kube/machines/currencies.js";
-import type { PendingPod } from "../../placement/pools/pending-pods.js";
-import { hasOneCluster } from "../../scenario/designs/arrangement.js";
-import { isOnLatency, type Objective } from "../../scenario/objectives.js";
-import { outagesText } from "../phrases/harms.js";
-import { riskClause } from "../risk-text.js";
+import { selectorsText } from "../../base/failures/failure-selectors.ts";
+import { METRICS } from "../../base/metrics/metric-table.ts";
+import { amountText, shortBoundText } from "../../base/metrics/metric-text.ts";
+import { pendingReasonText } from "../../base/metrics/pending-reasons.ts";
+import { fractionText } from "../../base/metrics/remaining-capacity.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { exceptionText } from "../../base/objective-subjects.ts";
+import { termFor } from "../../base/topology-terms.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import { HOURS_PER_MONTH } from "../../base/units/time.ts";
+import { countText, listText, nameText } from "../../base/words.ts";
+import type { LayoutOmission } from "../../capacity/designs/candidates.ts";
+import type { Design } from "../../capacity/designs/design.ts";
+import type { DesignMiss } from "../../capacity/designs/misses.ts";
+import type { DesignPlan } from "../../capacity/designs/plan-designs.ts";
+import type { RatedDesign } from "../../capacity/designs/search.ts";
+import { NO_FAILURE } from "../../capacity/designs/trial.ts";
+import { DATA_METRICS } from "../../experiments/runner/objectives.ts";
+import { currencyPrefix } from "../../kube/machines/currencies.ts";
+import type { PendingPod } from "../../placement/pools/pending-pods.ts";
+import { hasOneCluster } from "../../scenario/designs/arrangement.ts";
+import { isOnLatency, type Objective } from "../../scenario/objectives.ts";
+import { outagesText } from "../phrases/harms.ts";
+import { riskClause } from "../risk-text.ts";
 
 type Context = Pick<DesignPlan, "basis" | "goal">;
 

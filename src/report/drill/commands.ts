@@ -3,8 +3,8 @@
  * program. A step that cannot be tested like that, or that can lose data, gets words and a link instead. A word in
  * capitals is a placeholder.
  */
-import { quoted } from "../../base/shell-word.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
+import { quoted } from "../../base/shell-word.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
 
 /** Longer lists of nodes are replaced by a placeholder. */
 export const NODES_LISTED_MAX = 30;

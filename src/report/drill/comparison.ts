@@ -1,23 +1,23 @@
 /** Puts the comparison of a drill into words, and into stages.csv. */
 
-import type { ObjectiveMeasurement } from "../../assessment/judgement/judge.js";
-import { fails } from "../../assessment/label.js";
-import { present } from "../../base/assert.js";
-import { valueText } from "../../base/metrics/metric-text.js";
-import { durationText, secondsText } from "../../base/units/duration-text.js";
-import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
-import { countText, listText, nameText } from "../../base/words.js";
-import { type ComparedStage, differences } from "../../drill/compare.js";
-import { instantText } from "../../drill/evidence/read.js";
-import { exceeds, type Total } from "../../drill/objectives.js";
-import { printedTimes } from "../../drill/printed-times.js";
-import { counterpartId, isAmount } from "../../drill/stages.js";
-import type { DrillComparison, Prediction } from "../../drill/types.js";
-import { seconds, type Table, type TableCell } from "../../experiments/results/columns.js";
-import { formatProblem } from "../../kube/read/problems.js";
-import { METRIC_NAMES } from "../recovery-text.js";
-import { reasonSentence } from "../summary/reason-text.js";
-import { modelVerdict, timeText } from "./sheet.js";
+import type { ObjectiveMeasurement } from "../../assessment/judgement/judge.ts";
+import { fails } from "../../assessment/label.ts";
+import { present } from "../../base/assert.ts";
+import { valueText } from "../../base/metrics/metric-text.ts";
+import { durationText, secondsText } from "../../base/units/duration-text.ts";
+import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.ts";
+import { countText, listText, nameText } from "../../base/words.ts";
+import { type ComparedStage, differences } from "../../drill/compare.ts";
+import { instantText } from "../../drill/evidence/read.ts";
+import { exceeds, type Total } from "../../drill/objectives.ts";
+import { printedTimes } from "../../drill/printed-times.ts";
+import { counterpartId, isAmount } from "../../drill/stages.ts";
+import type { DrillComparison, Prediction } from "../../drill/types.ts";
+import { seconds, type Table, type TableCell } from "../../experiments/results/columns.ts";
+import { formatProblem } from "../../kube/read/problems.ts";
+import { METRIC_NAMES } from "../recovery-text.ts";
+import { reasonSentence } from "../summary/reason-text.ts";
+import { modelVerdict, timeText } from "./sheet.ts";
 
 export const STAGES_FILE = "stages.csv";
 

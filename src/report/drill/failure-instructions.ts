@@ -1,24 +1,24 @@
 /** How people cause and undo each kind of failure. */
-import { present } from "../../base/assert.js";
-import type { FailureKindName } from "../../base/failures/failure-kinds.js";
-import { isMachine } from "../../base/failures/targets.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { MINUTE, type Micros } from "../../base/units/time.js";
-import { listText, nameText } from "../../base/words.js";
-import { placesOf } from "../../cluster/applications/rules/places.js";
-import { centresOf, locationsOf, nameOf, processesIn } from "../../cluster/failures/failure-targets.js";
-import { locationText } from "../../cluster/manual-actions/step-text.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import type { Model } from "../../cluster/model/model.js";
-import { estimateOf } from "../../drill/expected.js";
-import { stageId } from "../../drill/stages.js";
-import type { Prediction } from "../../drill/types.js";
-import { mean } from "../../engine/variates.js";
-import { type Exercise, nodeNames } from "../../outages/exercises.js";
-import { targetTexts } from "../incidents.js";
-import { command, type Filter, NODES_LISTED_MAX } from "./commands.js";
-import { LINKS } from "./links.js";
-import { pretendedDamage, REMOVE_SYSTEM, separateTarget } from "./separate-system.js";
+import { present } from "../../base/assert.ts";
+import type { FailureKindName } from "../../base/failures/failure-kinds.ts";
+import { isMachine } from "../../base/failures/targets.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { MINUTE, type Micros } from "../../base/units/time.ts";
+import { listText, nameText } from "../../base/words.ts";
+import { placesOf } from "../../cluster/applications/rules/places.ts";
+import { centresOf, locationsOf, nameOf, processesIn } from "../../cluster/failures/failure-targets.ts";
+import { locationText } from "../../cluster/manual-actions/step-text.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { estimateOf } from "../../drill/expected.ts";
+import { stageId } from "../../drill/stages.ts";
+import type { Prediction } from "../../drill/types.ts";
+import { mean } from "../../engine/variates.ts";
+import { type Exercise, nodeNames } from "../../outages/exercises.ts";
+import { targetTexts } from "../incidents.ts";
+import { command, type Filter, NODES_LISTED_MAX } from "./commands.ts";
+import { LINKS } from "./links.ts";
+import { pretendedDamage, REMOVE_SYSTEM, separateTarget } from "./separate-system.ts";
 
 export interface FailureInstructions {
   readonly target: string;

@@ -1,19 +1,19 @@
 /** Renders the comparison of a drill as its record, to print and sign. All text from the user's files is escaped. */
-import { durationText, secondsText } from "../../base/units/duration-text.js";
-import type { Micros } from "../../base/units/time.js";
-import { listText, nameText } from "../../base/words.js";
-import { instantText } from "../../drill/evidence/read.js";
-import { exceeds, type Total } from "../../drill/objectives.js";
-import type { Records } from "../../drill/records.js";
-import { isRestoreDrill } from "../../drill/restore-stages.js";
-import { localInstantOf } from "../../drill/sheet-times.js";
-import { isClusterStage } from "../../drill/stages.js";
-import type { DrillComparison } from "../../drill/types.js";
-import { escaped, pageHead } from "../report-html.js";
-import { STATUS_LABELS } from "../summary/prose.js";
-import type { Headline } from "../summary/types.js";
-import { expectedTotalUs, jointNotes, missText, STAGES_FILE, stageCells } from "./comparison.js";
-import { STYLE } from "./sheet-html.js";
+import { durationText, secondsText } from "../../base/units/duration-text.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { listText, nameText } from "../../base/words.ts";
+import { instantText } from "../../drill/evidence/read.ts";
+import { exceeds, type Total } from "../../drill/objectives.ts";
+import type { Records } from "../../drill/records.ts";
+import { isRestoreDrill } from "../../drill/restore-stages.ts";
+import { localInstantOf } from "../../drill/sheet-times.ts";
+import { isClusterStage } from "../../drill/stages.ts";
+import type { DrillComparison } from "../../drill/types.ts";
+import { escaped, pageHead } from "../report-html.ts";
+import { STATUS_LABELS } from "../summary/prose.ts";
+import type { Headline } from "../summary/types.ts";
+import { expectedTotalUs, jointNotes, missText, STAGES_FILE, stageCells } from "./comparison.ts";
+import { STYLE } from "./sheet-html.ts";
 
 export const RECORD_PAGE = "record.html";
 

@@ -1,16 +1,16 @@
 /** What a sheet says about the harm of a drill, when to abort it, and how to undo it. */
-import { durationText } from "../../base/units/duration-text.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { listText, nameText } from "../../base/words.js";
-import { objectivesOf } from "../../drill/objectives.js";
-import { isRestoreDrill } from "../../drill/restore-stages.js";
-import { counterpartId, isHarm, type Stage, stageId } from "../../drill/stages.js";
-import type { Prediction } from "../../drill/types.js";
-import { overdueUs, patienceUs } from "../../drill/undo.js";
-import { cleanCopySentences } from "../damage-text.js";
-import { failureInstructions } from "./failure-instructions.js";
-import { separateSafety } from "./separate-system.js";
-import { type StepInstructions, stepInstructions } from "./step-instructions.js";
+import { durationText } from "../../base/units/duration-text.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { listText, nameText } from "../../base/words.ts";
+import { objectivesOf } from "../../drill/objectives.ts";
+import { isRestoreDrill } from "../../drill/restore-stages.ts";
+import { counterpartId, isHarm, type Stage, stageId } from "../../drill/stages.ts";
+import type { Prediction } from "../../drill/types.ts";
+import { overdueUs, patienceUs } from "../../drill/undo.ts";
+import { cleanCopySentences } from "../damage-text.ts";
+import { failureInstructions } from "./failure-instructions.ts";
+import { separateSafety } from "./separate-system.ts";
+import { type StepInstructions, stepInstructions } from "./step-instructions.ts";
 
 export interface Safety {
   readonly harm: readonly string[];

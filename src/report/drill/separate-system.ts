@@ -2,15 +2,15 @@
  * The words of a sheet for damaged data. The usual instructions stop, fence and restore the members of a store, which would
  * destroy the writes of production here. These replace all of them: they act only on a separate system, and have no command.
  */
-import { present } from "../../base/assert.js";
-import type { DataDamage } from "../../base/failures/fault-injector.js";
-import { isStep } from "../../base/step-kinds.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { listText, nameText } from "../../base/words.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import type { Stage } from "../../drill/stages.js";
-import type { Prediction } from "../../drill/types.js";
-import type { Safety } from "./safety.js";
+import { present } from "../../base/assert.ts";
+import type { DataDamage } from "../../base/failures/fault-injector.ts";
+import { isStep } from "../../base/step-kinds.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { listText, nameText } from "../../base/words.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import type { Stage } from "../../drill/stages.ts";
+import type { Prediction } from "../../drill/types.ts";
+import type { Safety } from "./safety.ts";
 
 export const REMOVE_SYSTEM = "Erase the separate system, because it holds a copy of production's data.";
 

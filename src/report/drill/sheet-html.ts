@@ -1,7 +1,7 @@
 /** Renders a drill's sheet as a page to print. It needs no script, and all text from the user's files is escaped. */
-import { escaped, pageHead } from "../report-html.js";
-import { command } from "./commands.js";
-import { SHEET_FILE, type Sheet, type SheetRow } from "./sheet.js";
+import { escaped, pageHead } from "../report-html.ts";
+import { command } from "./commands.ts";
+import { SHEET_FILE, type Sheet, type SheetRow } from "./sheet.ts";
 
 export const SHEET_PAGE = "drill.html";
 

@@ -1,19 +1,19 @@
 /** The content of a drill's sheet, which the page, drill.csv and the terminal share. */
-import { infiniteText } from "../../base/metrics/run-values.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { estimateOf } from "../../drill/expected.js";
-import { printedTimes } from "../../drill/printed-times.js";
-import { isRestoreDrill } from "../../drill/restore-stages.js";
-import { type Section, sheetStages } from "../../drill/sheet-stages.js";
-import { BEGIN, isAmount, type Stage } from "../../drill/stages.js";
-import type { Prediction } from "../../drill/types.js";
-import type { Table } from "../../experiments/results/columns.js";
-import { summaryOf } from "../summary/summary.js";
-import type { Headline } from "../summary/types.js";
-import { type FailureInstructions, failureInstructions } from "./failure-instructions.js";
-import { type Safety, safetyOf } from "./safety.js";
-import { stageInstruction } from "./stage-instructions.js";
+import { infiniteText } from "../../base/metrics/run-values.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { estimateOf } from "../../drill/expected.ts";
+import { printedTimes } from "../../drill/printed-times.ts";
+import { isRestoreDrill } from "../../drill/restore-stages.ts";
+import { type Section, sheetStages } from "../../drill/sheet-stages.ts";
+import { BEGIN, isAmount, type Stage } from "../../drill/stages.ts";
+import type { Prediction } from "../../drill/types.ts";
+import type { Table } from "../../experiments/results/columns.ts";
+import { summaryOf } from "../summary/summary.ts";
+import type { Headline } from "../summary/types.ts";
+import { type FailureInstructions, failureInstructions } from "./failure-instructions.ts";
+import { type Safety, safetyOf } from "./safety.ts";
+import { stageInstruction } from "./stage-instructions.ts";
 
 export const SHEET_FILE = "drill.csv";
 

@@ -1,13 +1,13 @@
 /** What to do or to watch in each stage. */
-import { unreachable } from "../../base/assert.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { isRestoreDrill } from "../../drill/restore-stages.js";
-import { BEGIN, type Stage } from "../../drill/stages.js";
-import type { Prediction } from "../../drill/types.js";
-import { command } from "./commands.js";
-import { failureInstructions } from "./failure-instructions.js";
-import { separateInstruction } from "./separate-system.js";
-import { stepInstructions } from "./step-instructions.js";
+import { unreachable } from "../../base/assert.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { isRestoreDrill } from "../../drill/restore-stages.ts";
+import { BEGIN, type Stage } from "../../drill/stages.ts";
+import type { Prediction } from "../../drill/types.ts";
+import { command } from "./commands.ts";
+import { failureInstructions } from "./failure-instructions.ts";
+import { separateInstruction } from "./separate-system.ts";
+import { stepInstructions } from "./step-instructions.ts";
 
 export function stageInstruction(stage: Stage, prediction: Prediction): string {
   const { kind, of, after } = stage;

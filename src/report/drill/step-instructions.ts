@@ -1,39 +1,39 @@
 /** How people do each step of a runbook, and how they take it back. */
 
-import { present, unreachable } from "../../base/assert.js";
-import { percentText } from "../../base/metrics/metric-text.js";
-import { isPlacedStore } from "../../base/metrics/subject.js";
-import { isStep } from "../../base/step-kinds.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { MINUTE, type Micros } from "../../base/units/time.js";
-import { bytesText, listText, nameText } from "../../base/words.js";
-import type { DataStep } from "../../cluster/applications/rules/model.js";
-import { storeOf, storeRulesOf } from "../../cluster/applications/rules/places.js";
-import { includesTtl } from "../../cluster/entry-points/dns-shifts.js";
-import { locationText } from "../../cluster/manual-actions/step-text.js";
+import { present, unreachable } from "../../base/assert.ts";
+import { percentText } from "../../base/metrics/metric-text.ts";
+import { isPlacedStore } from "../../base/metrics/subject.ts";
+import { isStep } from "../../base/step-kinds.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { MINUTE, type Micros } from "../../base/units/time.ts";
+import { bytesText, listText, nameText } from "../../base/words.ts";
+import type { DataStep } from "../../cluster/applications/rules/model.ts";
+import { storeOf, storeRulesOf } from "../../cluster/applications/rules/places.ts";
+import { includesTtl } from "../../cluster/entry-points/dns-shifts.ts";
+import { locationText } from "../../cluster/manual-actions/step-text.ts";
 import type {
   ActorStep,
   AwaitedState,
   MemberTarget,
   RestartedWorkload,
   WorkloadSize,
-} from "../../cluster/model/manual-actions.js";
-import type { Model } from "../../cluster/model/model.js";
-import { estimateOf } from "../../drill/expected.js";
-import type { Stage } from "../../drill/stages.js";
-import type { Prediction } from "../../drill/types.js";
-import { overdueUs, patienceUs } from "../../drill/undo.js";
-import { mean } from "../../engine/variates.js";
-import type { MaintenanceCommand } from "../../etcd/model.js";
-import { isScalable } from "../../kube/rules/workload-kinds.js";
-import { nodeNames } from "../../outages/exercises.js";
-import { BUILT_IN_PROFILES } from "../../scenario/applications/registry.js";
-import { STANDALONE } from "../../scenario/applications/single-stores.js";
-import { EXTERNAL_PRESETS } from "../../scenario/external/presets.js";
-import { clusterOfCentre } from "../../topology/topology.js";
-import { command, NODES_LISTED_MAX } from "./commands.js";
-import { drainInstruction, drainUndo } from "./failure-instructions.js";
-import { LINKS, procedureLink } from "./links.js";
+} from "../../cluster/model/manual-actions.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { estimateOf } from "../../drill/expected.ts";
+import type { Stage } from "../../drill/stages.ts";
+import type { Prediction } from "../../drill/types.ts";
+import { overdueUs, patienceUs } from "../../drill/undo.ts";
+import { mean } from "../../engine/variates.ts";
+import type { MaintenanceCommand } from "../../etcd/model.ts";
+import { isScalable } from "../../kube/rules/workload-kinds.ts";
+import { nodeNames } from "../../outages/exercises.ts";
+import { BUILT_IN_PROFILES } from "../../scenario/applications/registry.ts";
+import { STANDALONE } from "../../scenario/applications/single-stores.ts";
+import { EXTERNAL_PRESETS } from "../../scenario/external/presets.ts";
+import { clusterOfCentre } from "../../topology/topology.ts";
+import { command, NODES_LISTED_MAX } from "./commands.ts";
+import { drainInstruction, drainUndo } from "./failure-instructions.ts";
+import { LINKS, procedureLink } from "./links.ts";
 
 export interface StepInstructions {
   readonly how: string;

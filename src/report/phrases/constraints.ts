@@ -2,14 +2,14 @@
  * Puts the diagnosis of Pending pods and its remedy into one sentence, for `explain`, `schedule` and `plan`. Pods with the same
  * sentence are counted together.
  */
-import { NO_REASONS, type PendingReasons, type ReasonCode } from "../../base/metrics/pending-reasons.js";
-import { parseReasons } from "../../base/metrics/reasons-from-messages.js";
-import type { Setting } from "../../base/metrics/settings.js";
-import { bindingOf, type ConstraintKind, kindOfReason } from "../../outages/diagnosis/binding.js";
-import { diagnosePending } from "../../outages/diagnosis/diagnose.js";
-import { moreNodesHelp } from "../../outages/diagnosis/rejections.js";
-import { adviceFor } from "../../remedies/list/list.js";
-import { chainText } from "./roots.js";
+import { NO_REASONS, type PendingReasons, type ReasonCode } from "../../base/metrics/pending-reasons.ts";
+import { parseReasons } from "../../base/metrics/reasons-from-messages.ts";
+import type { Setting } from "../../base/metrics/settings.ts";
+import { bindingOf, type ConstraintKind, kindOfReason } from "../../outages/diagnosis/binding.ts";
+import { diagnosePending } from "../../outages/diagnosis/diagnose.ts";
+import { moreNodesHelp } from "../../outages/diagnosis/rejections.ts";
+import { adviceFor } from "../../remedies/list/list.ts";
+import { chainText } from "./roots.ts";
 
 /** The constraint that keeps a number of pods Pending. */
 export interface BindingConstraint {

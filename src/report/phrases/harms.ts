@@ -1,13 +1,13 @@
 /** Puts harms and lasting outages into words, as clauses without a full stop. Plans and searches store these texts. */
 
-import type { JudgedHarm } from "../../assessment/judgement/harms.js";
-import { CAUSES } from "../../base/metrics/conditions.js";
-import { fractionText } from "../../base/metrics/remaining-capacity.js";
-import { qualifiedName } from "../../base/metrics/subject.js";
-import { counted } from "../../base/text-table.js";
-import { secondsText } from "../../base/units/duration-text.js";
-import { listText, nameText } from "../../base/words.js";
-import type { LastingOutage } from "../../outages/survivals.js";
+import type { JudgedHarm } from "../../assessment/judgement/harms.ts";
+import { CAUSES } from "../../base/metrics/conditions.ts";
+import { fractionText } from "../../base/metrics/remaining-capacity.ts";
+import { qualifiedName } from "../../base/metrics/subject.ts";
+import { counted } from "../../base/text-table.ts";
+import { secondsText } from "../../base/units/duration-text.ts";
+import { listText, nameText } from "../../base/words.ts";
+import type { LastingOutage } from "../../outages/survivals.ts";
 
 /** Says how a harm misses the requirements. */
 export function harmText(harm: JudgedHarm): string {

@@ -1,10 +1,10 @@
 /** Says why the scheduler rejects a pod. Each text is a clause without a full stop, in which "it" is the pod. */
 
-import { NODE_RULE_TEXTS, type NodeRule } from "../../base/metrics/cause-facts.js";
-import type { MissingClass, SchedulerReason } from "../../base/metrics/pending-reasons.js";
-import { listText } from "../../base/words.js";
-import type { Binding } from "../../outages/diagnosis/binding.js";
-import { resourceOfPressure } from "../../outages/diagnosis/rejections.js";
+import { NODE_RULE_TEXTS, type NodeRule } from "../../base/metrics/cause-facts.ts";
+import type { MissingClass, SchedulerReason } from "../../base/metrics/pending-reasons.ts";
+import { listText } from "../../base/words.ts";
+import type { Binding } from "../../outages/diagnosis/binding.ts";
+import { resourceOfPressure } from "../../outages/diagnosis/rejections.ts";
 
 /** Joins the clauses of all obstacles, such as "no single node has enough free cpu, and the nodes are cordoned". */
 export function bindingText(binding: Binding): string {

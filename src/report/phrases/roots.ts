@@ -6,18 +6,18 @@
  * not respond, so its new pods are rejected", because the webhook prolongs the outage but does not explain the replica.
  */
 
-import { unreachable } from "../../base/assert.js";
-import type { LastHealthyPod } from "../../base/metrics/cause-facts.js";
-import { causeKind } from "../../base/metrics/cause-kinds.js";
-import type { Cause } from "../../base/metrics/causes.js";
-import { percentText } from "../../base/metrics/metric-text.js";
-import { isPlacedStore } from "../../base/metrics/subject.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { budgetText, countText, listText, nameText, subjectText } from "../../base/words.js";
-import type { Root } from "../../outages/diagnosis/types.js";
-import { LABEL_HOSTNAME } from "../../topology/topology.js";
-import { bindingText, rulesAllowText } from "./rejections.js";
-import { stateRootText } from "./state-roots.js";
+import { unreachable } from "../../base/assert.ts";
+import type { LastHealthyPod } from "../../base/metrics/cause-facts.ts";
+import { causeKind } from "../../base/metrics/cause-kinds.ts";
+import type { Cause } from "../../base/metrics/causes.ts";
+import { percentText } from "../../base/metrics/metric-text.ts";
+import { isPlacedStore } from "../../base/metrics/subject.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { budgetText, countText, listText, nameText, subjectText } from "../../base/words.ts";
+import type { Root } from "../../outages/diagnosis/types.ts";
+import { LABEL_HOSTNAME } from "../../topology/topology.ts";
+import { bindingText, rulesAllowText } from "./rejections.ts";
+import { stateRootText } from "./state-roots.ts";
 
 type RootOf<Kind extends Root["kind"]> = Extract<Root, { kind: Kind }>;
 

@@ -5,13 +5,13 @@
  * of dropped. For example, stages of 50s, 5m, 2s and 3s are shown as 50s, 5m and "5s in shorter stages". An outage that did
  * not end has no meaningful lengths, so its text says what it was waiting for.
  */
-import { USER_STAGES } from "../../base/metrics/recovery-breakdown.js";
-import { defaultResolutionUs, durationText } from "../../base/units/duration-text.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
-import { type OutageStage, roundedStages, type TimedStage } from "../../outages/diagnosis/stages.js";
-import type { BlamedField, Diagnosis, OutageDiagnosis } from "../../outages/diagnosis/types.js";
-import { causeText, chainText } from "./roots.js";
+import { USER_STAGES } from "../../base/metrics/recovery-breakdown.ts";
+import { defaultResolutionUs, durationText } from "../../base/units/duration-text.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.ts";
+import { type OutageStage, roundedStages, type TimedStage } from "../../outages/diagnosis/stages.ts";
+import type { BlamedField, Diagnosis, OutageDiagnosis } from "../../outages/diagnosis/types.ts";
+import { causeText, chainText } from "./roots.ts";
 
 /** The event that ends each stage, as a clause that can follow "until". */
 export const STAGE_ENDS: Readonly<Record<OutageStage, string>> = {

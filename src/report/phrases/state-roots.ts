@@ -3,14 +3,14 @@
  * clause without a full stop in which "it" is the workload.
  */
 
-import { unreachable } from "../../base/assert.js";
-import type { CommitFacts } from "../../base/metrics/cause-facts.js";
-import { CAUSES } from "../../base/metrics/conditions.js";
-import { percentText } from "../../base/metrics/metric-text.js";
-import type { Slowness } from "../../base/metrics/state-facts.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { bytesText, countText, listText, nameText, subjectText } from "../../base/words.js";
-import type { StateRoot } from "../../outages/diagnosis/types.js";
+import { unreachable } from "../../base/assert.ts";
+import type { CommitFacts } from "../../base/metrics/cause-facts.ts";
+import { CAUSES } from "../../base/metrics/conditions.ts";
+import { percentText } from "../../base/metrics/metric-text.ts";
+import type { Slowness } from "../../base/metrics/state-facts.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { bytesText, countText, listText, nameText, subjectText } from "../../base/words.ts";
+import type { StateRoot } from "../../outages/diagnosis/types.ts";
 
 type RootOf<Kind extends StateRoot["kind"]> = Extract<StateRoot, { kind: Kind }>;
 

@@ -1,31 +1,31 @@
 /** The answer of `seatrial plan` in words. The terminal and the report both show it, whichever search found it. */
 
-import { missingChallenge, type Reason } from "../../assessment/judgement/reasons.js";
-import type { TextTable } from "../../base/text-table.js";
-import { listText } from "../../base/words.js";
-import { lossText } from "../../capacity/detail-text.js";
-import type { CapacityPlan } from "../../capacity/plan-capacity.js";
-import { judgePlan } from "../../capacity/plan-evidence.js";
-import type { Note, VerdictData } from "../data/report.js";
-import { omissionSentence } from "../summary/omissions.js";
-import { calleeOutagesSentence } from "../uncovered-text.js";
-import { type BreakdownAnswer, breakdownAnswer } from "./breakdown.js";
-import { drainSavingText } from "./drain-saving.js";
-import { assumptionsOf } from "./growth.js";
-import { monthsAnswer } from "./months-answer.js";
-import { claimText, todayAnswer } from "./multi-pool.js";
-import { type PlanOpening, type PlanWording, planOpening } from "./opening.js";
-import { goalText, plannedNote } from "./planned.js";
-import { type PlanBlock, questionBlocks } from "./questions.js";
-import { planReasonSentence } from "./reason-text.js";
-import { poolNames, unitOf } from "./resources.js";
-import { conditionText, refutingCircumstance } from "./risks.js";
-import { type RuleCostsAnswer, ruleCostsAnswer } from "./rule-costs.js";
-import { type ChangesAnswer, changesAnswer } from "./second-plan.js";
-import { singlePoolAnswer } from "./single-pool.js";
-import { type TenantsAnswer, tenantsAnswer } from "./tenants.js";
-import { unevenZonesText } from "./uneven-zones.js";
-import { usageCondition, usageNotes, usageTable } from "./usage.js";
+import { missingChallenge, type Reason } from "../../assessment/judgement/reasons.ts";
+import type { TextTable } from "../../base/text-table.ts";
+import { listText } from "../../base/words.ts";
+import { lossText } from "../../capacity/detail-text.ts";
+import type { CapacityPlan } from "../../capacity/plan-capacity.ts";
+import { judgePlan } from "../../capacity/plan-evidence.ts";
+import type { Note, VerdictData } from "../data/report.ts";
+import { omissionSentence } from "../summary/omissions.ts";
+import { calleeOutagesSentence } from "../uncovered-text.ts";
+import { type BreakdownAnswer, breakdownAnswer } from "./breakdown.ts";
+import { drainSavingText } from "./drain-saving.ts";
+import { assumptionsOf } from "./growth.ts";
+import { monthsAnswer } from "./months-answer.ts";
+import { claimText, todayAnswer } from "./multi-pool.ts";
+import { type PlanOpening, type PlanWording, planOpening } from "./opening.ts";
+import { goalText, plannedNote } from "./planned.ts";
+import { type PlanBlock, questionBlocks } from "./questions.ts";
+import { planReasonSentence } from "./reason-text.ts";
+import { poolNames, unitOf } from "./resources.ts";
+import { conditionText, refutingCircumstance } from "./risks.ts";
+import { type RuleCostsAnswer, ruleCostsAnswer } from "./rule-costs.ts";
+import { type ChangesAnswer, changesAnswer } from "./second-plan.ts";
+import { singlePoolAnswer } from "./single-pool.ts";
+import { type TenantsAnswer, tenantsAnswer } from "./tenants.ts";
+import { unevenZonesText } from "./uneven-zones.ts";
+import { usageCondition, usageNotes, usageTable } from "./usage.ts";
 
 export interface PlanTable extends TextTable {
   readonly title: string;

@@ -1,9 +1,9 @@
 /** Says what a plan assumes of the workloads with a HorizontalPodAutoscaler. */
 
-import { counted } from "../../base/text-table.js";
-import { listText } from "../../base/words.js";
-import type { ReplicasToday } from "../../capacity/autoscaled-replicas.js";
-import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
+import { counted } from "../../base/text-table.ts";
+import { listText } from "../../base/words.ts";
+import type { ReplicasToday } from "../../capacity/autoscaled-replicas.ts";
+import type { MultiPoolReport } from "../../capacity/multi-pool-report.ts";
 
 export function autoscalerAssumptions(report: MultiPoolReport): string[] {
   const [measured, loaded] = [podsToday(report, "measured"), podsToday(report, "load")];

@@ -1,13 +1,13 @@
 /** "Why this many": the steps from the sum of the requests to the plan, as sentences and as a table. */
 
-import { counted, type TextTable } from "../../base/text-table.js";
-import { listText } from "../../base/words.js";
-import type { SetBreakdown, StepName } from "../../capacity/breakdown.js";
-import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
-import { monthName } from "./months.js";
-import { poolNames, unitOf } from "./resources.js";
-import { rulesText } from "./rule-costs.js";
-import { lossesText, type Terms } from "./words.js";
+import { counted, type TextTable } from "../../base/text-table.ts";
+import { listText } from "../../base/words.ts";
+import type { SetBreakdown, StepName } from "../../capacity/breakdown.ts";
+import type { MultiPoolReport } from "../../capacity/multi-pool-report.ts";
+import { monthName } from "./months.ts";
+import { poolNames, unitOf } from "./resources.ts";
+import { rulesText } from "./rule-costs.ts";
+import { lossesText, type Terms } from "./words.ts";
 
 export interface BreakdownAnswer {
   readonly title: string;

@@ -1,20 +1,20 @@
 /** Says what a plan over several months costs, what to commit to, and how far it can be from the cheapest plan. */
 
 import { sum } from "d3-array";
-import { counted } from "../../base/text-table.js";
-import { HOURS_PER_MONTH } from "../../base/units/time.js";
-import { listText } from "../../base/words.js";
-import type { Commitment } from "../../capacity/months/costs.js";
-import type { MonthlyPlan, PlannedMonth } from "../../capacity/months/plan-months.js";
-import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
-import { PLAN_FILES } from "../../capacity/plan-folder.js";
-import type { PlanPool } from "../../capacity/pools.js";
-import { costOf, EPSILON, pointOf } from "../../capacity/search/space.js";
-import type { Money } from "./money.js";
-import { firstDayText, kindsOf, monthName, periodText, totalOf } from "./months.js";
-import { usesOutlook } from "./procurement.js";
-import { purchasesOf } from "./purchases.js";
-import { percent } from "./words.js";
+import { counted } from "../../base/text-table.ts";
+import { HOURS_PER_MONTH } from "../../base/units/time.ts";
+import { listText } from "../../base/words.ts";
+import type { Commitment } from "../../capacity/months/costs.ts";
+import type { MonthlyPlan, PlannedMonth } from "../../capacity/months/plan-months.ts";
+import type { MultiPoolReport } from "../../capacity/multi-pool-report.ts";
+import { PLAN_FILES } from "../../capacity/plan-folder.ts";
+import type { PlanPool } from "../../capacity/pools.ts";
+import { costOf, EPSILON, pointOf } from "../../capacity/search/space.ts";
+import type { Money } from "./money.ts";
+import { firstDayText, kindsOf, monthName, periodText, totalOf } from "./months.ts";
+import { usesOutlook } from "./procurement.ts";
+import { purchasesOf } from "./purchases.ts";
+import { percent } from "./words.ts";
 
 /** One sentence for the first commitments, and one for those that begin next. */
 export function commitmentLines(report: MultiPoolReport, plan: MonthlyPlan, money: Money): string[] {

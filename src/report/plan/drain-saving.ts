@@ -1,13 +1,13 @@
 /** Says which nodes a plan has only for its drain, and what the alternative saves and risks. */
 import { sum } from "d3-array";
-import { counted } from "../../base/text-table.js";
-import { listText } from "../../base/words.js";
-import type { DrainSaving } from "../../capacity/drain-saving.js";
-import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
-import type { PlanTotals } from "../../capacity/plan-totals.js";
-import { sunkCostOf, workersIn } from "../../capacity/pools.js";
-import { moneyOf } from "./money.js";
-import { periodText } from "./months.js";
+import { counted } from "../../base/text-table.ts";
+import { listText } from "../../base/words.ts";
+import type { DrainSaving } from "../../capacity/drain-saving.ts";
+import type { MultiPoolReport } from "../../capacity/multi-pool-report.ts";
+import type { PlanTotals } from "../../capacity/plan-totals.ts";
+import { sunkCostOf, workersIn } from "../../capacity/pools.ts";
+import { moneyOf } from "./money.ts";
+import { periodText } from "./months.ts";
 
 export function drainSavingText(report: MultiPoolReport): string | undefined {
   const { drainSaving } = report;

@@ -1,13 +1,13 @@
 /** Says which growth a plan assumes, and which workloads it does not apply to. */
 
-import { counted } from "../../base/text-table.js";
-import { listText } from "../../base/words.js";
-import type { ProjectionReport } from "../../capacity/months/exceptions.js";
-import type { GrowthReach } from "../../capacity/months/timeline.js";
-import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
-import { autoscalerAssumptions } from "./autoscalers.js";
-import { procurementAssumptions } from "./procurement.js";
-import { percent } from "./words.js";
+import { counted } from "../../base/text-table.ts";
+import { listText } from "../../base/words.ts";
+import type { ProjectionReport } from "../../capacity/months/exceptions.ts";
+import type { GrowthReach } from "../../capacity/months/timeline.ts";
+import type { MultiPoolReport } from "../../capacity/multi-pool-report.ts";
+import { autoscalerAssumptions } from "./autoscalers.ts";
+import { procurementAssumptions } from "./procurement.ts";
+import { percent } from "./words.ts";
 
 /** For example `4 % growth per month`. */
 export function growthText({ rate, rateOf, hasForecast }: ProjectionReport): string {

@@ -1,20 +1,20 @@
 /** Lists the inputs of a plan for its report. */
 
-import { counted, type TextTable } from "../../base/text-table.js";
-import { HOURS_PER_MONTH } from "../../base/units/time.js";
-import { VERSION } from "../../base/version.js";
-import { boundsText, listText } from "../../base/words.js";
-import type { ProjectionReport } from "../../capacity/months/exceptions.js";
-import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
-import { ALL } from "../../capacity/months/projection.js";
-import type { CapacityPlan } from "../../capacity/plan-capacity.js";
-import type { PlanPool } from "../../capacity/pools.js";
-import type { Note } from "../data/report.js";
-import { type Money, moneyOf } from "./money.js";
-import { monthName } from "./months.js";
-import { claimText } from "./multi-pool.js";
-import { amountText } from "./usage.js";
-import { percent, rounded } from "./words.js";
+import { counted, type TextTable } from "../../base/text-table.ts";
+import { HOURS_PER_MONTH } from "../../base/units/time.ts";
+import { VERSION } from "../../base/version.ts";
+import { boundsText, listText } from "../../base/words.ts";
+import type { ProjectionReport } from "../../capacity/months/exceptions.ts";
+import type { MonthlyPlan } from "../../capacity/months/plan-months.ts";
+import { ALL } from "../../capacity/months/projection.ts";
+import type { CapacityPlan } from "../../capacity/plan-capacity.ts";
+import type { PlanPool } from "../../capacity/pools.ts";
+import type { Note } from "../data/report.ts";
+import { type Money, moneyOf } from "./money.ts";
+import { monthName } from "./months.ts";
+import { claimText } from "./multi-pool.ts";
+import { amountText } from "./usage.ts";
+import { percent, rounded } from "./words.ts";
 
 /** A longer list of files or growth rates ends with their number. */
 const NAMES_MAX = 12;

@@ -3,9 +3,9 @@
  * figures, so that the reader can check them.
  */
 
-import { counted } from "../../base/text-table.js";
-import { HOURS_PER_MONTH } from "../../base/units/time.js";
-import type { CapacityPlan } from "../../capacity/plan-capacity.js";
+import { counted } from "../../base/text-table.ts";
+import { HOURS_PER_MONTH } from "../../base/units/time.ts";
+import type { CapacityPlan } from "../../capacity/plan-capacity.ts";
 import {
   hasPrices,
   type PricedPools,
@@ -13,11 +13,11 @@ import {
   sunkCostOf,
   unpricedGroups,
   workersIn,
-} from "../../capacity/pools.js";
-import { costOf, pointOf } from "../../capacity/search/space.js";
-import { currencyPrefix } from "../../kube/machines/currencies.js";
-import type { Counts } from "../../placement/pools/counts.js";
-import { rounded } from "./words.js";
+} from "../../capacity/pools.ts";
+import { costOf, pointOf } from "../../capacity/search/space.ts";
+import { currencyPrefix } from "../../kube/machines/currencies.ts";
+import type { Counts } from "../../placement/pools/counts.ts";
+import { rounded } from "./words.ts";
 
 export interface Money {
   /** False if the plan counts nodes, because no pool has a price. */

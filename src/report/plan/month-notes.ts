@@ -1,13 +1,13 @@
 /** What the user must act on in a plan over several months. None of it changes the label. */
 
 import { sum } from "d3-array";
-import { counted } from "../../base/text-table.js";
-import { listText } from "../../base/words.js";
-import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
-import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
-import { costToday } from "./money.js";
-import { monthName } from "./months.js";
-import { shortfallText, type Terms } from "./words.js";
+import { counted } from "../../base/text-table.ts";
+import { listText } from "../../base/words.ts";
+import type { MonthlyPlan } from "../../capacity/months/plan-months.ts";
+import type { MultiPoolReport } from "../../capacity/multi-pool-report.ts";
+import { costToday } from "./money.ts";
+import { monthName } from "./months.ts";
+import { shortfallText, type Terms } from "./words.ts";
 
 /** Each note is a sentence. Month 0 of a plan is today, and month 1 is the first that it can change. */
 export function monthNotes(report: MultiPoolReport, plan: MonthlyPlan, terms: Terms): string[] {

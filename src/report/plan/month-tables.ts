@@ -1,18 +1,18 @@
 /** The tables of a plan over several months: the orders, and the months in which the nodes change. */
 
 import { greatest, sum } from "d3-array";
-import type { NodeOrder } from "../../capacity/months/orders.js";
-import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
-import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
-import { workersIn } from "../../capacity/pools.js";
-import { costOf, pointOf } from "../../capacity/search/space.js";
-import type { PlanTable } from "./answer.js";
-import { costToday, type Money } from "./money.js";
-import { kindsOf, limitText, monthName, type NodeKind, orderMonth } from "./months.js";
-import { purchasesOf } from "./purchases.js";
-import { rulesLabel } from "./rule-costs.js";
-import type { Terms } from "./words.js";
-import { byZone, zoneNotes, zonesHeading } from "./zone-counts.js";
+import type { NodeOrder } from "../../capacity/months/orders.ts";
+import type { MonthlyPlan } from "../../capacity/months/plan-months.ts";
+import type { MultiPoolReport } from "../../capacity/multi-pool-report.ts";
+import { workersIn } from "../../capacity/pools.ts";
+import { costOf, pointOf } from "../../capacity/search/space.ts";
+import type { PlanTable } from "./answer.ts";
+import { costToday, type Money } from "./money.ts";
+import { kindsOf, limitText, monthName, type NodeKind, orderMonth } from "./months.ts";
+import { purchasesOf } from "./purchases.ts";
+import { rulesLabel } from "./rule-costs.ts";
+import type { Terms } from "./words.ts";
+import { byZone, zoneNotes, zonesHeading } from "./zone-counts.ts";
 
 /** A row for each kind of node in each order. Without purchase prices, it shows what the nodes add to each month. */
 export function orderTable(

@@ -1,20 +1,20 @@
 /** Puts a plan over several months into words, for the terminal and the report. */
 
-import { counted } from "../../base/text-table.js";
-import { boundsText, listText, rangeText } from "../../base/words.js";
-import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
-import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
-import { workersIn } from "../../capacity/pools.js";
-import type { SearchAnswer } from "./answer.js";
-import { commitmentLines, costLines, gapLines, savingLines } from "./budget.js";
-import { type Money, moneyOf } from "./money.js";
-import { monthNotes } from "./month-notes.js";
-import { changeTable, orderTable } from "./month-tables.js";
-import { firstDayText, limitText, monthName, periodText, totalOf } from "./months.js";
-import { claimText, nodesText, unconfirmedDrainText } from "./multi-pool.js";
-import { purchasesOf } from "./purchases.js";
-import { rangeNote } from "./range.js";
-import { shortfallText, type Terms } from "./words.js";
+import { counted } from "../../base/text-table.ts";
+import { boundsText, listText, rangeText } from "../../base/words.ts";
+import type { MonthlyPlan } from "../../capacity/months/plan-months.ts";
+import type { MultiPoolReport } from "../../capacity/multi-pool-report.ts";
+import { workersIn } from "../../capacity/pools.ts";
+import type { SearchAnswer } from "./answer.ts";
+import { commitmentLines, costLines, gapLines, savingLines } from "./budget.ts";
+import { type Money, moneyOf } from "./money.ts";
+import { monthNotes } from "./month-notes.ts";
+import { changeTable, orderTable } from "./month-tables.ts";
+import { firstDayText, limitText, monthName, periodText, totalOf } from "./months.ts";
+import { claimText, nodesText, unconfirmedDrainText } from "./multi-pool.ts";
+import { purchasesOf } from "./purchases.ts";
+import { rangeNote } from "./range.ts";
+import { shortfallText, type Terms } from "./words.ts";
 
 export function monthsAnswer(report: MultiPoolReport, plan: MonthlyPlan, terms: Terms): SearchAnswer {
   const money = moneyOf(report);

@@ -1,14 +1,14 @@
 /** Phrases that the parts of a plan over several months share. */
 
-import { qualifiedName } from "../../base/metrics/subject.js";
-import { hasYear, monthText } from "../../base/units/calendar.js";
-import { lossText } from "../../capacity/detail-text.js";
-import type { MonthlyPlan, PlannedMonth } from "../../capacity/months/plan-months.js";
-import type { PlanPool, PricedPools } from "../../capacity/pools.js";
-import type { FitResult } from "../../placement/pools/plan-cluster.js";
-import { constraintsOf } from "../phrases/constraints.js";
-import type { Money } from "./money.js";
-import type { Terms } from "./words.js";
+import { qualifiedName } from "../../base/metrics/subject.ts";
+import { hasYear, monthText } from "../../base/units/calendar.ts";
+import { lossText } from "../../capacity/detail-text.ts";
+import type { MonthlyPlan, PlannedMonth } from "../../capacity/months/plan-months.ts";
+import type { PlanPool, PricedPools } from "../../capacity/pools.ts";
+import type { FitResult } from "../../placement/pools/plan-cluster.ts";
+import { constraintsOf } from "../phrases/constraints.ts";
+import type { Money } from "./money.ts";
+import type { Terms } from "./words.ts";
 
 /** For example `month 8` or `August 2027`. */
 export function monthName(plan: MonthlyPlan, month: number, form?: "short"): string {

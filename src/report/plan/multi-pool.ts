@@ -1,22 +1,22 @@
 /** Puts the result of `seatrial plan` for several node pools into words, for the terminal and the report. */
 
-import { qualifiedName } from "../../base/metrics/subject.js";
-import { counted } from "../../base/text-table.js";
-import { termFor } from "../../base/topology-terms.js";
-import { capitalised, listText } from "../../base/words.js";
-import { lossText } from "../../capacity/detail-text.js";
-import type { MultiPoolReport, PlanAlternative } from "../../capacity/multi-pool-report.js";
-import { workersIn } from "../../capacity/pools.js";
-import type { Proof } from "../../capacity/verifier.js";
-import type { Counts } from "../../placement/pools/counts.js";
-import type { Note } from "../data/report.js";
-import { constraintsOf } from "../phrases/constraints.js";
-import { riskClause } from "../risk-text.js";
-import type { SearchAnswer } from "./answer.js";
-import { growthText, lastingText } from "./growth.js";
-import { costSentence, type Money, moneyOf } from "./money.js";
-import { poolTable } from "./pool-table.js";
-import { gapText, lossesText, percent, shortfallText, type Terms } from "./words.js";
+import { qualifiedName } from "../../base/metrics/subject.ts";
+import { counted } from "../../base/text-table.ts";
+import { termFor } from "../../base/topology-terms.ts";
+import { capitalised, listText } from "../../base/words.ts";
+import { lossText } from "../../capacity/detail-text.ts";
+import type { MultiPoolReport, PlanAlternative } from "../../capacity/multi-pool-report.ts";
+import { workersIn } from "../../capacity/pools.ts";
+import type { Proof } from "../../capacity/verifier.ts";
+import type { Counts } from "../../placement/pools/counts.ts";
+import type { Note } from "../data/report.ts";
+import { constraintsOf } from "../phrases/constraints.ts";
+import { riskClause } from "../risk-text.ts";
+import type { SearchAnswer } from "./answer.ts";
+import { growthText, lastingText } from "./growth.ts";
+import { costSentence, type Money, moneyOf } from "./money.ts";
+import { poolTable } from "./pool-table.ts";
+import { gapText, lossesText, percent, shortfallText, type Terms } from "./words.ts";
 
 export function todayAnswer(report: MultiPoolReport, terms: Terms, isRefuted: boolean): SearchAnswer {
   const { plan, proofs, settled } = report;

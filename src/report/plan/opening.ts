@@ -1,17 +1,17 @@
 /** Makes the verdict of a plan of nodes or of layouts, in the form that `seatrial run` has. */
 
-import type { Reason } from "../../assessment/judgement/reasons.js";
-import { fails, labelOf, planLabelOf } from "../../assessment/label.js";
-import type { FailureSelector } from "../../base/failures/failure-selectors.js";
-import type { CapacityPlan } from "../../capacity/plan-capacity.js";
-import { lossThatTests } from "../../outages/survivals.js";
-import type { Note } from "../data/report.js";
-import { ADD_FAILURE_STEP, decidingSentence } from "../summary/deciding-step.js";
-import { simplificationsAmong } from "../summary/named-reasons.js";
-import { verdictOf } from "../summary/prose.js";
-import { reasonSentence } from "../summary/reason-text.js";
-import type { Answer, Headline } from "../summary/types.js";
-import { circumstancesText } from "./risks.js";
+import type { Reason } from "../../assessment/judgement/reasons.ts";
+import { fails, labelOf, planLabelOf } from "../../assessment/label.ts";
+import type { FailureSelector } from "../../base/failures/failure-selectors.ts";
+import type { CapacityPlan } from "../../capacity/plan-capacity.ts";
+import { lossThatTests } from "../../outages/survivals.ts";
+import type { Note } from "../data/report.ts";
+import { ADD_FAILURE_STEP, decidingSentence } from "../summary/deciding-step.ts";
+import { simplificationsAmong } from "../summary/named-reasons.ts";
+import { verdictOf } from "../summary/prose.ts";
+import { reasonSentence } from "../summary/reason-text.ts";
+import type { Answer, Headline } from "../summary/types.ts";
+import { circumstancesText } from "./risks.ts";
 
 export interface PlanOpening extends Pick<Answer, "verdict" | "judgement"> {
   /** The rest of the answer and the further reasons, for which the two sentences of the verdict have no space. */

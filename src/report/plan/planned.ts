@@ -1,12 +1,12 @@
 /** Says what a run of `planned.yaml` tests, and what it does not. */
 
-import { listText } from "../../base/words.js";
-import type { CapacityPlan } from "../../capacity/plan-capacity.js";
-import type { PlannedFile } from "../../capacity/planned.js";
-import type { Note } from "../data/report.js";
-import { wrapped } from "../terminal/wrap.js";
-import { monthName } from "./months.js";
-import { lossesText } from "./words.js";
+import { listText } from "../../base/words.ts";
+import type { CapacityPlan } from "../../capacity/plan-capacity.ts";
+import type { PlannedFile } from "../../capacity/planned.ts";
+import type { Note } from "../data/report.ts";
+import { wrapped } from "../terminal/wrap.ts";
+import { monthName } from "./months.ts";
+import { lossesText } from "./words.ts";
 
 /** For example `survive the loss of any zone`. */
 export function goalText(plan: CapacityPlan): string {

@@ -1,14 +1,14 @@
 /** The nodes of a plan for today's load. It is the answer itself, so the terminal never leaves out a row. */
 
 import { sum } from "d3-array";
-import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
-import { workersIn } from "../../capacity/pools.js";
-import type { Counts } from "../../placement/pools/counts.js";
-import type { PlanTable } from "./answer.js";
-import { costToday, type Money } from "./money.js";
-import type { NodeKind } from "./months.js";
-import type { Terms } from "./words.js";
-import { byZone, poolKindsOf, zoneNotes, zonesHeading, zonesOf } from "./zone-counts.js";
+import type { MultiPoolReport } from "../../capacity/multi-pool-report.ts";
+import { workersIn } from "../../capacity/pools.ts";
+import type { Counts } from "../../placement/pools/counts.ts";
+import type { PlanTable } from "./answer.ts";
+import { costToday, type Money } from "./money.ts";
+import type { NodeKind } from "./months.ts";
+import type { Terms } from "./words.ts";
+import { byZone, poolKindsOf, zoneNotes, zonesHeading, zonesOf } from "./zone-counts.ts";
 
 interface PoolRow {
   readonly name: string;

@@ -1,13 +1,13 @@
 /** Says which pools a plan takes for owned and which for rented, and what it assumes where the file is silent. */
 
-import { counted } from "../../base/text-table.js";
-import { listText } from "../../base/words.js";
-import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
-import type { Procurement } from "../../capacity/months/procurement.js";
-import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
-import { kindsOf } from "./months.js";
-import { purchasesOf } from "./purchases.js";
-import { poolNames } from "./resources.js";
+import { counted } from "../../base/text-table.ts";
+import { listText } from "../../base/words.ts";
+import type { MonthlyPlan } from "../../capacity/months/plan-months.ts";
+import type { Procurement } from "../../capacity/months/procurement.ts";
+import type { MultiPoolReport } from "../../capacity/multi-pool-report.ts";
+import { kindsOf } from "./months.ts";
+import { purchasesOf } from "./purchases.ts";
+import { poolNames } from "./resources.ts";
 
 const BASES: Readonly<Record<Procurement["basis"], string>> = {
   file: "",

@@ -1,6 +1,6 @@
 /** Sums the orders for owned machines. */
 import { sum } from "d3-array";
-import type { NodeOrder } from "../../capacity/months/orders.js";
+import type { NodeOrder } from "../../capacity/months/orders.ts";
 
 export interface Purchases {
   readonly orders: readonly NodeOrder[];

@@ -1,16 +1,16 @@
 /** The answers to the optional questions of `seatrial plan`. */
 
-import { counted } from "../../base/text-table.js";
-import { termFor } from "../../base/topology-terms.js";
-import { lossText } from "../../capacity/detail-text.js";
-import type { GrowthAnswer } from "../../capacity/months/growth.js";
-import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
-import type { ReplicaPrice } from "../../capacity/replicas.js";
-import type { SizeAnswer } from "../../capacity/sizes.js";
-import type { Note } from "../data/report.js";
-import { lastingText } from "./growth.js";
-import { type Money, moneyOf } from "./money.js";
-import { rounded, shortfallText, type Terms } from "./words.js";
+import { counted } from "../../base/text-table.ts";
+import { termFor } from "../../base/topology-terms.ts";
+import { lossText } from "../../capacity/detail-text.ts";
+import type { GrowthAnswer } from "../../capacity/months/growth.ts";
+import type { MultiPoolReport } from "../../capacity/multi-pool-report.ts";
+import type { ReplicaPrice } from "../../capacity/replicas.ts";
+import type { SizeAnswer } from "../../capacity/sizes.ts";
+import type { Note } from "../data/report.ts";
+import { lastingText } from "./growth.ts";
+import { type Money, moneyOf } from "./money.ts";
+import { rounded, shortfallText, type Terms } from "./words.ts";
 
 /** A paragraph in the terminal, and a card in the report. */
 export interface PlanBlock {

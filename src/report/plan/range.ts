@@ -1,16 +1,16 @@
 /** Says how the cost and the first order change if growth is lower or higher. */
 
 import { sum } from "d3-array";
-import { counted } from "../../base/text-table.js";
-import { boundsText, listText, rangeText } from "../../base/words.js";
-import type { GrowthCase, MonthlyPlan } from "../../capacity/months/plan-months.js";
-import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
-import { workersIn } from "../../capacity/pools.js";
-import type { Note } from "../data/report.js";
-import type { Money } from "./money.js";
-import { firstDayText, monthName, periodText, totalOf } from "./months.js";
-import { purchasesOf } from "./purchases.js";
-import { percent } from "./words.js";
+import { counted } from "../../base/text-table.ts";
+import { boundsText, listText, rangeText } from "../../base/words.ts";
+import type { GrowthCase, MonthlyPlan } from "../../capacity/months/plan-months.ts";
+import type { MultiPoolReport } from "../../capacity/multi-pool-report.ts";
+import { workersIn } from "../../capacity/pools.ts";
+import type { Note } from "../data/report.ts";
+import type { Money } from "./money.ts";
+import { firstDayText, monthName, periodText, totalOf } from "./months.ts";
+import { purchasesOf } from "./purchases.ts";
+import { percent } from "./words.ts";
 
 export function rangeNote(report: MultiPoolReport, plan: MonthlyPlan, money: Money): Note | undefined {
   const [lower, higher] = plan.range ?? [];

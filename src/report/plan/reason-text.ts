@@ -1,28 +1,28 @@
 /** Words the reasons that only a plan of nodes has. Each is one sentence, which for a WARN says what decides it. */
 
 import { sum } from "d3-array";
-import type { Reason } from "../../assessment/judgement/reasons.js";
-import type { SetAside } from "../../assessment/plan/loss.js";
-import { selectorsText } from "../../base/failures/failure-selectors.js";
-import { METRICS } from "../../base/metrics/metric-table.js";
-import { boundText } from "../../base/metrics/metric-text.js";
-import { counted } from "../../base/text-table.js";
-import { listText } from "../../base/words.js";
-import { lossText } from "../../capacity/detail-text.js";
-import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
-import type { MultiPoolPlan } from "../../capacity/multi-pool-report.js";
-import type { CapacityPlan } from "../../capacity/plan-capacity.js";
-import { PHASE_TEXTS } from "../../capacity/plan-phases.js";
-import { unpricedGroups } from "../../capacity/pools.js";
-import type { UnappliedObjectives } from "../../capacity/unapplied-objectives.js";
-import { objectiveSubject } from "../data/objective-matrix.js";
-import { outagesText } from "../phrases/harms.js";
-import { lowerCased } from "../summary/spread.js";
-import { podsToday } from "./autoscalers.js";
-import { monthName } from "./months.js";
-import { conditionText } from "./risks.js";
-import { decidingAdvice } from "./single-pool.js";
-import type { Terms } from "./words.js";
+import type { Reason } from "../../assessment/judgement/reasons.ts";
+import type { SetAside } from "../../assessment/plan/loss.ts";
+import { selectorsText } from "../../base/failures/failure-selectors.ts";
+import { METRICS } from "../../base/metrics/metric-table.ts";
+import { boundText } from "../../base/metrics/metric-text.ts";
+import { counted } from "../../base/text-table.ts";
+import { listText } from "../../base/words.ts";
+import { lossText } from "../../capacity/detail-text.ts";
+import type { MonthlyPlan } from "../../capacity/months/plan-months.ts";
+import type { MultiPoolPlan } from "../../capacity/multi-pool-report.ts";
+import type { CapacityPlan } from "../../capacity/plan-capacity.ts";
+import { PHASE_TEXTS } from "../../capacity/plan-phases.ts";
+import { unpricedGroups } from "../../capacity/pools.ts";
+import type { UnappliedObjectives } from "../../capacity/unapplied-objectives.ts";
+import { objectiveSubject } from "../data/objective-matrix.ts";
+import { outagesText } from "../phrases/harms.ts";
+import { lowerCased } from "../summary/spread.ts";
+import { podsToday } from "./autoscalers.ts";
+import { monthName } from "./months.ts";
+import { conditionText } from "./risks.ts";
+import { decidingAdvice } from "./single-pool.ts";
+import type { Terms } from "./words.ts";
 
 /** See `PlanWording.sentenceOf`. */
 export function planReasonSentence(reason: Reason, plan: CapacityPlan): string | undefined {

@@ -1,6 +1,6 @@
 /** The names and units of the resources and pools in a plan's sums. */
 
-import type { PlanPool } from "../../capacity/pools.js";
+import type { PlanPool } from "../../capacity/pools.ts";
 
 const GIB = 1024 * 1024 * 1024;
 

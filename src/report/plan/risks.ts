@@ -1,10 +1,10 @@
 /** What a plan says about the placements that its nodes can get. */
 
-import { reportedFindings } from "../../assessment/challenge/reported-risks.js";
-import { decidingMisses, type Risk } from "../../assessment/challenge/risks.js";
-import { listText, nameText } from "../../base/words.js";
-import type { PlanRisks } from "../../capacity/risks.js";
-import { STATE_PHRASES } from "../state-text.js";
+import { reportedFindings } from "../../assessment/challenge/reported-risks.ts";
+import { decidingMisses, type Risk } from "../../assessment/challenge/risks.ts";
+import { listText, nameText } from "../../base/words.ts";
+import type { PlanRisks } from "../../capacity/risks.ts";
+import { STATE_PHRASES } from "../state-text.ts";
 
 /** For example `only on some placements of shop/web`. It is undefined unless a new cluster can miss what the plan promises. */
 export function conditionText(placements: PlanRisks | undefined): string | undefined {

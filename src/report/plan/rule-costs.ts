@@ -1,15 +1,15 @@
 /** Says what the placement rules of a plan cost. */
 
-import { qualifiedName } from "../../base/metrics/subject.js";
-import { counted } from "../../base/text-table.js";
-import { capitalised, listText } from "../../base/words.js";
-import type { CapacityPlan } from "../../capacity/plan-capacity.js";
-import type { PricedPools } from "../../capacity/pools.js";
-import type { RemovableRule } from "../../capacity/removable-rules.js";
-import type { RuleCosts } from "../../capacity/rule-costs.js";
-import type { PlanTable } from "./answer.js";
-import { type Money, moneyOf, pricesOfPlan } from "./money.js";
-import { totalsText } from "./second-plan.js";
+import { qualifiedName } from "../../base/metrics/subject.ts";
+import { counted } from "../../base/text-table.ts";
+import { capitalised, listText } from "../../base/words.ts";
+import type { CapacityPlan } from "../../capacity/plan-capacity.ts";
+import type { PricedPools } from "../../capacity/pools.ts";
+import type { RemovableRule } from "../../capacity/removable-rules.ts";
+import type { RuleCosts } from "../../capacity/rule-costs.ts";
+import type { PlanTable } from "./answer.ts";
+import { type Money, moneyOf, pricesOfPlan } from "./money.ts";
+import { totalsText } from "./second-plan.ts";
 
 export interface RuleCostsAnswer {
   readonly sentence: string;

@@ -1,23 +1,23 @@
 /** Puts the second answer of a plan into words: what costs the nodes, the change, and what it saves. */
 
 import { sum } from "d3-array";
-import { present } from "../../base/assert.js";
-import { qualifiedName } from "../../base/metrics/subject.js";
-import { counted } from "../../base/text-table.js";
-import { listText } from "../../base/words.js";
-import type { Blocker } from "../../capacity/blockers.js";
-import type { MultiPoolPlan } from "../../capacity/multi-pool-report.js";
-import type { PlanTotals } from "../../capacity/plan-totals.js";
-import type { PricedPools } from "../../capacity/pools.js";
-import type { Excess } from "../../capacity/savings/excess.js";
-import type { DividedPools, PlanChange, SecondPlan } from "../../capacity/second-plan.js";
-import { FIXED_FILE } from "../../experiments/results/fix-file-names.js";
-import { blockedText, shortQuestion } from "../change-text.js";
-import type { Note } from "../data/report.js";
-import type { PatchNotes } from "../patch-notes.js";
-import { applyCommand, byHandSentences } from "../solution-text.js";
-import { moneyOf } from "./money.js";
-import { byZone, poolKindsOf } from "./zone-counts.js";
+import { present } from "../../base/assert.ts";
+import { qualifiedName } from "../../base/metrics/subject.ts";
+import { counted } from "../../base/text-table.ts";
+import { listText } from "../../base/words.ts";
+import type { Blocker } from "../../capacity/blockers.ts";
+import type { MultiPoolPlan } from "../../capacity/multi-pool-report.ts";
+import type { PlanTotals } from "../../capacity/plan-totals.ts";
+import type { PricedPools } from "../../capacity/pools.ts";
+import type { Excess } from "../../capacity/savings/excess.ts";
+import type { DividedPools, PlanChange, SecondPlan } from "../../capacity/second-plan.ts";
+import { FIXED_FILE } from "../../experiments/results/fix-file-names.ts";
+import { blockedText, shortQuestion } from "../change-text.ts";
+import type { Note } from "../data/report.ts";
+import type { PatchNotes } from "../patch-notes.ts";
+import { applyCommand, byHandSentences } from "../solution-text.ts";
+import { moneyOf } from "./money.ts";
+import { byZone, poolKindsOf } from "./zone-counts.ts";
 
 const CAUSES: Readonly<Record<Blocker["cause"], string>> = {
   size: "the large pods of",

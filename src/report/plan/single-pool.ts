@@ -1,25 +1,25 @@
 /** Puts the result of `seatrial plan` for one node pool into words, for the terminal and the report. */
 
-import { rowOf } from "../../assessment/judgement/certainty.js";
-import { failsRequirement } from "../../assessment/judgement/required-recovery.js";
-import { commandLine } from "../../base/command-line.js";
-import { boundText, preciseValueText, valueNearBoundText } from "../../base/metrics/metric-text.js";
-import { counted } from "../../base/text-table.js";
-import { termFor } from "../../base/topology-terms.js";
-import { capitalised } from "../../base/words.js";
-import { undecidedAt, undecidedFor } from "../../capacity/certainty.js";
-import type { CountEvaluation, SinglePoolPlan } from "../../capacity/single-pool.js";
-import type { Verdict } from "../../experiments/runner/objectives.js";
-import type { SummaryRow } from "../../experiments/statistics/summary.js";
-import { estimateOf } from "../data/estimate.js";
-import { byObjective, objectiveSubject, verdictValueText } from "../data/objective-matrix.js";
-import type { Note } from "../data/report.js";
-import { worstVerdict } from "../summary/objectives.js";
-import { lowerCased } from "../summary/spread.js";
-import type { PlanTable, SearchAnswer } from "./answer.js";
-import { costSentence } from "./money.js";
-import { conditionText } from "./risks.js";
-import { shortfallText } from "./words.js";
+import { rowOf } from "../../assessment/judgement/certainty.ts";
+import { failsRequirement } from "../../assessment/judgement/required-recovery.ts";
+import { commandLine } from "../../base/command-line.ts";
+import { boundText, preciseValueText, valueNearBoundText } from "../../base/metrics/metric-text.ts";
+import { counted } from "../../base/text-table.ts";
+import { termFor } from "../../base/topology-terms.ts";
+import { capitalised } from "../../base/words.ts";
+import { undecidedAt, undecidedFor } from "../../capacity/certainty.ts";
+import type { CountEvaluation, SinglePoolPlan } from "../../capacity/single-pool.ts";
+import type { Verdict } from "../../experiments/runner/objectives.ts";
+import type { SummaryRow } from "../../experiments/statistics/summary.ts";
+import { estimateOf } from "../data/estimate.ts";
+import { byObjective, objectiveSubject, verdictValueText } from "../data/objective-matrix.ts";
+import type { Note } from "../data/report.ts";
+import { worstVerdict } from "../summary/objectives.ts";
+import { lowerCased } from "../summary/spread.ts";
+import type { PlanTable, SearchAnswer } from "./answer.ts";
+import { costSentence } from "./money.ts";
+import { conditionText } from "./risks.ts";
+import { shortfallText } from "./words.ts";
 
 /** The result of one objective at one count. For a wildcard, it is that of the subject that is furthest from it. */
 export interface ObjectiveAtCount {

@@ -1,17 +1,17 @@
 /** The cost of a plan by namespace, in the figures that are shown. They add up to the plan's total exactly. */
 
 import { sum } from "d3-array";
-import { present } from "../../base/assert.js";
-import { counted } from "../../base/text-table.js";
-import { HOURS_PER_MONTH } from "../../base/units/time.js";
-import { listText } from "../../base/words.js";
-import type { CapacityPlan } from "../../capacity/plan-capacity.js";
-import { PLAN_FILES } from "../../capacity/plan-folder.js";
-import { SYSTEM_NAMESPACE } from "../../capacity/scaling.js";
-import type { TenantCost } from "../../capacity/tenant-costs.js";
-import type { PlanTable } from "./answer.js";
-import { type Money, moneyOf, pricesOfPlan } from "./money.js";
-import { unitOf } from "./resources.js";
+import { present } from "../../base/assert.ts";
+import { counted } from "../../base/text-table.ts";
+import { HOURS_PER_MONTH } from "../../base/units/time.ts";
+import { listText } from "../../base/words.ts";
+import type { CapacityPlan } from "../../capacity/plan-capacity.ts";
+import { PLAN_FILES } from "../../capacity/plan-folder.ts";
+import { SYSTEM_NAMESPACE } from "../../capacity/scaling.ts";
+import type { TenantCost } from "../../capacity/tenant-costs.ts";
+import type { PlanTable } from "./answer.ts";
+import { type Money, moneyOf, pricesOfPlan } from "./money.ts";
+import { unitOf } from "./resources.ts";
 
 export interface TenantsAnswer {
   /** It names the dearest namespaces. */

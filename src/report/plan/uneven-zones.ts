@@ -1,9 +1,9 @@
 /** Says why a plan gives the zones of one kind of node different counts. */
-import { termFor } from "../../base/topology-terms.js";
-import { listText } from "../../base/words.js";
-import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
-import { poolNames } from "./resources.js";
-import { shortfallText, type Terms } from "./words.js";
+import { termFor } from "../../base/topology-terms.ts";
+import { listText } from "../../base/words.ts";
+import type { MultiPoolReport } from "../../capacity/multi-pool-report.ts";
+import { poolNames } from "./resources.ts";
+import { shortfallText, type Terms } from "./words.ts";
 
 export function unevenZonesText({ unevenZones, pools }: MultiPoolReport, terms: Terms): string | undefined {
   if (unevenZones === undefined) return undefined;

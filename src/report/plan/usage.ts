@@ -1,24 +1,24 @@
 /** Says what a plan for measured use saves against today's requests, in total and for each workload. */
 
 import { sum } from "d3-array";
-import { counted } from "../../base/text-table.js";
-import { listText, rangeText } from "../../base/words.js";
+import { counted } from "../../base/text-table.ts";
+import { listText, rangeText } from "../../base/words.ts";
 import {
   type MeasuredResource,
   RESOURCES,
   type UsageReport,
   type WorkloadUsage,
-} from "../../capacity/measured-use.js";
-import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
-import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
-import { samplesNeeded, USUAL_PERCENTILE } from "../../capacity/percentile.js";
-import { PLAN_FILES } from "../../capacity/plan-folder.js";
-import { sunkCostOf, workersIn } from "../../capacity/pools.js";
-import type { PlanTable } from "./answer.js";
-import { moneyOf } from "./money.js";
-import { totalOf } from "./months.js";
-import { purchasesOf } from "./purchases.js";
-import { percent } from "./words.js";
+} from "../../capacity/measured-use.ts";
+import type { MonthlyPlan } from "../../capacity/months/plan-months.ts";
+import type { MultiPoolReport } from "../../capacity/multi-pool-report.ts";
+import { samplesNeeded, USUAL_PERCENTILE } from "../../capacity/percentile.ts";
+import { PLAN_FILES } from "../../capacity/plan-folder.ts";
+import { sunkCostOf, workersIn } from "../../capacity/pools.ts";
+import type { PlanTable } from "./answer.ts";
+import { moneyOf } from "./money.ts";
+import { totalOf } from "./months.ts";
+import { purchasesOf } from "./purchases.ts";
+import { percent } from "./words.ts";
 
 /** Spikes are mentioned if they make up this fraction of all measured use. */
 const SPIKES_MIN = 0.05;

@@ -1,12 +1,12 @@
 /** Phrases that the parts of a capacity plan's output share. */
 
-import { counted } from "../../base/text-table.js";
-import { type TopologyTerms, termFor } from "../../base/topology-terms.js";
-import { gatheringText, lossText } from "../../capacity/detail-text.js";
-import type { Survival } from "../../outages/survivals.js";
-import type { FitResult } from "../../placement/pools/plan-cluster.js";
-import { constraintsOf } from "../phrases/constraints.js";
-import { outagesText } from "../phrases/harms.js";
+import { counted } from "../../base/text-table.ts";
+import { type TopologyTerms, termFor } from "../../base/topology-terms.ts";
+import { gatheringText, lossText } from "../../capacity/detail-text.ts";
+import type { Survival } from "../../outages/survivals.ts";
+import type { FitResult } from "../../placement/pools/plan-cluster.ts";
+import { constraintsOf } from "../phrases/constraints.ts";
+import { outagesText } from "../phrases/harms.ts";
 
 export type Terms = TopologyTerms | undefined;
 

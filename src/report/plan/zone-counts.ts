@@ -1,11 +1,11 @@
 /** Shows the nodes of one kind in all zones as one cell, such as `5+5+4`. */
 
 import { sum } from "d3-array";
-import { termFor } from "../../base/topology-terms.js";
-import type { PlanPool } from "../../capacity/pools.js";
-import { type Counts, centreOfPool } from "../../placement/pools/counts.js";
-import type { NodeKind } from "./months.js";
-import type { Terms } from "./words.js";
+import { termFor } from "../../base/topology-terms.ts";
+import type { PlanPool } from "../../capacity/pools.ts";
+import { type Counts, centreOfPool } from "../../placement/pools/counts.ts";
+import type { NodeKind } from "./months.ts";
+import type { Terms } from "./words.ts";
 
 /**
  * A kind has the pools of one name and machine type in all zones. A type of `--types` has the name of the pool that it

@@ -1,7 +1,7 @@
 /** Chooses the runs that a report can play back. */
-import type { CompactRun } from "../../base/metrics/replication.js";
-import type { Summary } from "../summary/types.js";
-import { type Playback, playbackOf, type RecordedRun } from "./playback.js";
+import type { CompactRun } from "../../base/metrics/replication.ts";
+import type { Summary } from "../summary/types.ts";
+import { type Playback, playbackOf, type RecordedRun } from "./playback.ts";
 
 export interface LabelledPlayback {
   /** `first` is the baseline's first run, which is shown if no run stands out. */

@@ -2,9 +2,9 @@
  * The clusters of a playback. The recording of one cluster lists none: that cluster has the index 0 and no name, so
  * the texts that these functions build do not mention it.
  */
-import { type Recording, replicasSubject } from "../../base/playback/recording.js";
-import { nameText } from "../../base/words.js";
-import type { Selection } from "./selection.js";
+import { type Recording, replicasSubject } from "../../base/playback/recording.ts";
+import { nameText } from "../../base/words.ts";
+import type { Selection } from "./selection.ts";
 
 export function clusterIds({ clusters }: Recording): number[] {
   return clusters === undefined ? [0] : [...clusters.keys()];

@@ -1,12 +1,12 @@
 /** The parts of an inspection, and the pieces that several kinds of selection share. */
 
-import { subjectText } from "../../base/words.js";
-import { clusterOfPod, podSelection, podText, selectionIn } from "./clusters.js";
-import type { MapItem } from "./map-data.js";
-import type { PlaybackCause } from "./playback.js";
-import type { Selection } from "./selection.js";
-import { type ClusterState, isDuring, podPhase } from "./state.js";
-import { POD_STATUS, type Status, worstHealth } from "./status.js";
+import { subjectText } from "../../base/words.ts";
+import { clusterOfPod, podSelection, podText, selectionIn } from "./clusters.ts";
+import type { MapItem } from "./map-data.ts";
+import type { PlaybackCause } from "./playback.ts";
+import type { Selection } from "./selection.ts";
+import { type ClusterState, isDuring, podPhase } from "./state.ts";
+import { POD_STATUS, type Status, worstHealth } from "./status.ts";
 
 export interface Findings {
   readonly status?: Status;

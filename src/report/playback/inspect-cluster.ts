@@ -1,14 +1,14 @@
 /** The inspection of one of several clusters. */
-import { termFor } from "../../base/topology-terms.js";
-import { capitalised } from "../../base/words.js";
-import { clusterName, clusterOfPod } from "./clusters.js";
-import { type Findings, type Item, itemList, podList } from "./findings.js";
-import { centreItem, fillFacts, placeStatus } from "./inspect-places.js";
-import { scalableItems } from "./inspect-workloads.js";
-import { clusterFailure, mapControlPlane, placeFailure, quorumAlarm, trafficOf } from "./map-data.js";
-import { nodesIn, type Selection } from "./selection.js";
-import type { ClusterState } from "./state.js";
-import { processStatus, type Status } from "./status.js";
+import { termFor } from "../../base/topology-terms.ts";
+import { capitalised } from "../../base/words.ts";
+import { clusterName, clusterOfPod } from "./clusters.ts";
+import { type Findings, type Item, itemList, podList } from "./findings.ts";
+import { centreItem, fillFacts, placeStatus } from "./inspect-places.ts";
+import { scalableItems } from "./inspect-workloads.ts";
+import { clusterFailure, mapControlPlane, placeFailure, quorumAlarm, trafficOf } from "./map-data.ts";
+import { nodesIn, type Selection } from "./selection.ts";
+import type { ClusterState } from "./state.ts";
+import { processStatus, type Status } from "./status.ts";
 
 export function inspectCluster(state: ClusterState, place: Selection, cluster: number): Findings {
   const { playback } = state;

@@ -1,11 +1,11 @@
 /** The inspection of etcd and of the control plane's processes. */
-import type { RecordedProcess } from "../../base/playback/recording.js";
-import { clusterName, controlPlaneOf, etcdSelection } from "./clusters.js";
-import { conditionSentencesOf, type Findings, type Item, itemList } from "./findings.js";
-import { quorumAlarm } from "./map-data.js";
-import { PROCESS_NAMES, selectionText } from "./selection.js";
-import type { ClusterState } from "./state.js";
-import { etcdStatus, hasQuorum, processStatus, quorumSize } from "./status.js";
+import type { RecordedProcess } from "../../base/playback/recording.ts";
+import { clusterName, controlPlaneOf, etcdSelection } from "./clusters.ts";
+import { conditionSentencesOf, type Findings, type Item, itemList } from "./findings.ts";
+import { quorumAlarm } from "./map-data.ts";
+import { PROCESS_NAMES, selectionText } from "./selection.ts";
+import type { ClusterState } from "./state.ts";
+import { etcdStatus, hasQuorum, processStatus, quorumSize } from "./status.ts";
 
 const NOT_SIMULATED = {
   managed:

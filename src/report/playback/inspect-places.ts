@@ -1,7 +1,7 @@
 /** The inspection of sites, centres, racks, nodes and links. */
-import { percentText } from "../../base/metrics/metric-text.js";
-import { termFor } from "../../base/topology-terms.js";
-import { capitalised } from "../../base/words.js";
+import { percentText } from "../../base/metrics/metric-text.ts";
+import { termFor } from "../../base/topology-terms.ts";
+import { capitalised } from "../../base/words.ts";
 import {
   conditionSentencesOf,
   type Fact,
@@ -11,14 +11,14 @@ import {
   itemList,
   podList,
   workloadList,
-} from "./findings.js";
-import { processItems } from "./inspect-control-plane.js";
-import { elapsedText, mapLinks, placeFailure, quorumAlarm, trafficOf } from "./map-data.js";
-import { quantityText, shownResources } from "./resources.js";
-import { nodesIn, type Selection } from "./selection.js";
-import type { ClusterState } from "./state.js";
-import { countLooks, NODE_LOOKS, nodeLook, nodeStatus, type Status, unavailableNodes } from "./status.js";
-import { storeMembersIn } from "./stores.js";
+} from "./findings.ts";
+import { processItems } from "./inspect-control-plane.ts";
+import { elapsedText, mapLinks, placeFailure, quorumAlarm, trafficOf } from "./map-data.ts";
+import { quantityText, shownResources } from "./resources.ts";
+import { nodesIn, type Selection } from "./selection.ts";
+import type { ClusterState } from "./state.ts";
+import { countLooks, NODE_LOOKS, nodeLook, nodeStatus, type Status, unavailableNodes } from "./status.ts";
+import { storeMembersIn } from "./stores.ts";
 
 export function inspectPlace(state: ClusterState, place: Selection, index: number): Findings {
   const { playback, placement } = state;

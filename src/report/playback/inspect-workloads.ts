@@ -1,7 +1,7 @@
 /** The inspection of pods, workloads, Services and groups of Pending pods. */
 
-import { percentText } from "../../base/metrics/metric-text.js";
-import { countText, nameText } from "../../base/words.js";
+import { percentText } from "../../base/metrics/metric-text.ts";
+import { countText, nameText } from "../../base/words.ts";
 import {
   applicationsOf,
   applicationText,
@@ -13,7 +13,7 @@ import {
   podText,
   selectionIn,
   subjectIn,
-} from "./clusters.js";
+} from "./clusters.ts";
 import {
   causeSentences,
   causesNow,
@@ -24,15 +24,15 @@ import {
   itemList,
   podList,
   workloadList,
-} from "./findings.js";
-import { nodeExplanation } from "./inspect-places.js";
-import { replicasStatus } from "./lanes.js";
-import { elapsedText, pendingText, runningClusters } from "./map-data.js";
-import type { PlaybackCause } from "./playback.js";
-import { quantityText, shownResources } from "./resources.js";
-import { currentPod, type Selection, selectionText } from "./selection.js";
-import { type ClusterState, NOT_TRIED, podPhase } from "./state.js";
-import { failingHealth, nodeLook, POD_STATUS, type Status } from "./status.js";
+} from "./findings.ts";
+import { nodeExplanation } from "./inspect-places.ts";
+import { replicasStatus } from "./lanes.ts";
+import { elapsedText, pendingText, runningClusters } from "./map-data.ts";
+import type { PlaybackCause } from "./playback.ts";
+import { quantityText, shownResources } from "./resources.ts";
+import { currentPod, type Selection, selectionText } from "./selection.ts";
+import { type ClusterState, NOT_TRIED, podPhase } from "./state.ts";
+import { failingHealth, nodeLook, POD_STATUS, type Status } from "./status.ts";
 
 export function inspectPod(state: ClusterState, selection: Selection): Findings {
   const { playback } = state;

@@ -1,15 +1,15 @@
 /** What the inspector says about a selection at one time. */
-import { percentText } from "../../base/metrics/metric-text.js";
-import type { RecordedFailure } from "../../base/playback/recording.js";
-import { termFor } from "../../base/topology-terms.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { SECOND } from "../../base/units/time.js";
-import { capitalised, countText, nameText } from "../../base/words.js";
-import { clusterIds, clusterName, etcdSelection, textIn } from "./clusters.js";
-import { causeSentences, conditionSentencesOf, type Findings, itemList } from "./findings.js";
-import { clusterItems, inspectCluster } from "./inspect-cluster.js";
-import { inspectControlPlane, inspectProcess } from "./inspect-control-plane.js";
-import { inspectLink, inspectNode, inspectPlace } from "./inspect-places.js";
+import { percentText } from "../../base/metrics/metric-text.ts";
+import type { RecordedFailure } from "../../base/playback/recording.ts";
+import { termFor } from "../../base/topology-terms.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { capitalised, countText, nameText } from "../../base/words.ts";
+import { clusterIds, clusterName, etcdSelection, textIn } from "./clusters.ts";
+import { causeSentences, conditionSentencesOf, type Findings, itemList } from "./findings.ts";
+import { clusterItems, inspectCluster } from "./inspect-cluster.ts";
+import { inspectControlPlane, inspectProcess } from "./inspect-control-plane.ts";
+import { inspectLink, inspectNode, inspectPlace } from "./inspect-places.ts";
 import {
   inspectPending,
   inspectPod,
@@ -18,7 +18,7 @@ import {
   pendingItems,
   serviceItem,
   shortWorkloads,
-} from "./inspect-workloads.js";
+} from "./inspect-workloads.ts";
 import {
   mapUsers,
   missingLeaders,
@@ -27,13 +27,13 @@ import {
   trafficOf,
   wholePercent,
   withoutQuorum,
-} from "./map-data.js";
-import { failureText } from "./moments.js";
+} from "./map-data.ts";
+import { failureText } from "./moments.ts";
 
-import { failuresOf, indexOf, nodesByCentre, placesOf, type Selection, selectionText } from "./selection.js";
-import { type ClusterState, isDuring, mainCause } from "./state.js";
-import { FAILING_MIN, failingHealth, unavailableNodes } from "./status.js";
-import { inspectStore } from "./stores.js";
+import { failuresOf, indexOf, nodesByCentre, placesOf, type Selection, selectionText } from "./selection.ts";
+import { type ClusterState, isDuring, mainCause } from "./state.ts";
+import { FAILING_MIN, failingHealth, unavailableNodes } from "./status.ts";
+import { inspectStore } from "./stores.ts";
 
 export interface Inspection extends Findings {
   readonly title: string;

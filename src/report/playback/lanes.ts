@@ -5,9 +5,9 @@ import {
   type LinkState,
   type PodPhase,
   tablesOf,
-} from "../../base/playback/recording.js";
-import { nameText } from "../../base/words.js";
-import type { Lane, Segment } from "../data/timeline-types.js";
+} from "../../base/playback/recording.ts";
+import { nameText } from "../../base/words.ts";
+import type { Lane, Segment } from "../data/timeline-types.ts";
 import {
   applicationsOf,
   applicationText,
@@ -19,10 +19,10 @@ import {
   podText,
   subjectIn,
   textIn,
-} from "./clusters.js";
-import type { Playback } from "./playback.js";
-import { indexOf, nodesIn, podsNamed, type Selection } from "./selection.js";
-import { oncePerPlayback } from "./state.js";
+} from "./clusters.ts";
+import type { Playback } from "./playback.ts";
+import { indexOf, nodesIn, podsNamed, type Selection } from "./selection.ts";
+import { oncePerPlayback } from "./state.ts";
 import {
   etcdStatus,
   failingHealth,
@@ -35,8 +35,8 @@ import {
   POD_STATUS,
   processStatus,
   type Status,
-} from "./status.js";
-import { storeStatus } from "./stores.js";
+} from "./status.ts";
+import { storeStatus } from "./stores.ts";
 
 /** A status that holds from a time on. Without a status, the lane has a gap. */
 type Step = readonly [seconds: number, status: Status | undefined];

@@ -1,12 +1,12 @@
 /** What the map shows at one time, apart from the single nodes. */
 
-import { FAILURE_KINDS } from "../../base/failures/failure-kinds.js";
-import { amountText, percentText } from "../../base/metrics/metric-text.js";
-import type { ReasonCode, SchedulerReason } from "../../base/metrics/pending-reasons.js";
-import type { EtcdState, ProcessKind, ProcessState, RecordedFailure } from "../../base/playback/recording.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { SECOND } from "../../base/units/time.js";
-import { listText, nameText } from "../../base/words.js";
+import { FAILURE_KINDS } from "../../base/failures/failure-kinds.ts";
+import { amountText, percentText } from "../../base/metrics/metric-text.ts";
+import type { ReasonCode, SchedulerReason } from "../../base/metrics/pending-reasons.ts";
+import type { EtcdState, ProcessKind, ProcessState, RecordedFailure } from "../../base/playback/recording.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { listText, nameText } from "../../base/words.ts";
 import {
   clusterIds,
   clusterName,
@@ -17,11 +17,11 @@ import {
   selectionIn,
   subjectIn,
   textIn,
-} from "./clusters.js";
-import { usualLink } from "./lanes.js";
+} from "./clusters.ts";
+import { usualLink } from "./lanes.ts";
 
-import type { Playback } from "./playback.js";
-import { shownResources } from "./resources.js";
+import type { Playback } from "./playback.ts";
+import { shownResources } from "./resources.ts";
 import {
   failuresOf,
   linkNames,
@@ -30,8 +30,8 @@ import {
   PROCESS_NAMES,
   type Selection,
   USERS,
-} from "./selection.js";
-import { type ClusterState, isDuring, type PendingGroup } from "./state.js";
+} from "./selection.ts";
+import { type ClusterState, isDuring, type PendingGroup } from "./state.ts";
 import {
   countLooks,
   etcdStatus,
@@ -44,8 +44,8 @@ import {
   quorumSize,
   type Status,
   unavailableNodes,
-} from "./status.js";
-import { stoppedStores, storeMembersIn } from "./stores.js";
+} from "./status.ts";
+import { stoppedStores, storeMembersIn } from "./stores.ts";
 
 /** Something that is drawn with a status and can be selected. */
 export interface MapItem extends Status {

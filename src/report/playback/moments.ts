@@ -1,14 +1,14 @@
 /** The moments of a playback that deserve attention. */
-import { FAILURE_KINDS, hasTrait } from "../../base/failures/failure-kinds.js";
-import type { NodeState, PodState, RecordedFailure } from "../../base/playback/recording.js";
-import { capitalised, countText, listText, nameText } from "../../base/words.js";
-import type { Health } from "../data/report.js";
-import { applicationText, clusterName, clusterOfPod, podText, textIn } from "./clusters.js";
-import { etcdLanes, forEachChange, lanesOf, quorumLosses } from "./lanes.js";
-import type { Playback } from "./playback.js";
-import { linkNames, PROCESS_NAMES, selectionText, targetTexts } from "./selection.js";
-import { oncePerPlayback } from "./state.js";
-import { FAILING_MIN } from "./status.js";
+import { FAILURE_KINDS, hasTrait } from "../../base/failures/failure-kinds.ts";
+import type { NodeState, PodState, RecordedFailure } from "../../base/playback/recording.ts";
+import { capitalised, countText, listText, nameText } from "../../base/words.ts";
+import type { Health } from "../data/report.ts";
+import { applicationText, clusterName, clusterOfPod, podText, textIn } from "./clusters.ts";
+import { etcdLanes, forEachChange, lanesOf, quorumLosses } from "./lanes.ts";
+import type { Playback } from "./playback.ts";
+import { linkNames, PROCESS_NAMES, selectionText, targetTexts } from "./selection.ts";
+import { oncePerPlayback } from "./state.ts";
+import { FAILING_MIN } from "./status.ts";
 
 export interface PlaybackEvent {
   /** For a group of similar events, the time of the last one. */

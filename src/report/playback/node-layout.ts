@@ -1,6 +1,6 @@
 /** Where the nodes of a centre, and the pods of a node, are drawn. All lengths are in CSS pixels. */
-import { forEachChange } from "./lanes.js";
-import { isBound, oncePerPlayback } from "./state.js";
+import { forEachChange } from "./lanes.ts";
+import { isBound, oncePerPlayback } from "./state.ts";
 
 export interface GridLayout {
   readonly columns: number;

@@ -1,9 +1,9 @@
 /** What the map and the inspector know about one run: its recording, and sentences that explain it. */
-import type { CompactRun } from "../../base/metrics/replication.js";
-import type { Recording } from "../../base/playback/recording.js";
-import { MILLISECOND, type Micros } from "../../base/units/time.js";
-import { rankCauses } from "../causes.js";
-import { conditionSentences } from "../condition-sentences.js";
+import type { CompactRun } from "../../base/metrics/replication.ts";
+import type { Recording } from "../../base/playback/recording.ts";
+import { MILLISECOND, type Micros } from "../../base/units/time.ts";
+import { rankCauses } from "../causes.ts";
+import { conditionSentences } from "../condition-sentences.ts";
 
 export interface Playback extends Recording {
   readonly policy: string;

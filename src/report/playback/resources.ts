@@ -1,6 +1,6 @@
 /** The resources that the map shows, and their amounts as text. */
-import type { Playback } from "./playback.js";
-import { oncePerPlayback } from "./state.js";
+import type { Playback } from "./playback.ts";
+import { oncePerPlayback } from "./state.ts";
 
 export interface ShownResource {
   /** The index in the playback's `resources`. */

@@ -5,9 +5,9 @@ import {
   type RecordedFailure,
   type RecordedProcess,
   type RecordedTarget,
-} from "../../base/playback/recording.js";
-import { placeText, termFor } from "../../base/topology-terms.js";
-import { nameText, subjectText } from "../../base/words.js";
+} from "../../base/playback/recording.ts";
+import { placeText, termFor } from "../../base/topology-terms.ts";
+import { nameText, subjectText } from "../../base/words.ts";
 import {
   clusterIds,
   clusterName,
@@ -16,9 +16,9 @@ import {
   isPodIn,
   selectionIn,
   textIn,
-} from "./clusters.js";
-import type { Playback } from "./playback.js";
-import { type ClusterState, isDuring, oncePerPlayback, stateAt } from "./state.js";
+} from "./clusters.ts";
+import type { Playback } from "./playback.ts";
+import { type ClusterState, isDuring, oncePerPlayback, stateAt } from "./state.ts";
 
 /** It has names and no indexes, so that it means the same in another run. */
 export interface Selection {

@@ -5,7 +5,7 @@
  * recording. A playing map asks for many times at which little has changed, so the parts of the previous state that
  * are still current are reused.
  */
-import type { SchedulerReason } from "../../base/metrics/pending-reasons.js";
+import type { SchedulerReason } from "../../base/metrics/pending-reasons.ts";
 import {
   type Changes,
   type NodeState,
@@ -13,9 +13,9 @@ import {
   type PodState,
   type States,
   tablesOf,
-} from "../../base/playback/recording.js";
-import { clusterIds, subjectIn } from "./clusters.js";
-import type { Period, Playback, PlaybackCause } from "./playback.js";
+} from "../../base/playback/recording.ts";
+import { clusterIds, subjectIn } from "./clusters.ts";
+import type { Period, Playback, PlaybackCause } from "./playback.ts";
 
 export type ClusterState = { readonly [Table in keyof States]: TableState<States[Table]> } & {
   readonly playback: Playback;

@@ -1,5 +1,5 @@
 /** Puts each recorded state into words and on the health scale. The map, the inspector and the lanes share these. */
-import { percentText } from "../../base/metrics/metric-text.js";
+import { percentText } from "../../base/metrics/metric-text.ts";
 import type {
   EtcdState,
   LinkState,
@@ -7,10 +7,10 @@ import type {
   PodPhase,
   ProcessKind,
   ProcessState,
-} from "../../base/playback/recording.js";
-import type { Health } from "../data/report.js";
-import type { Playback } from "./playback.js";
-import type { ClusterState } from "./state.js";
+} from "../../base/playback/recording.ts";
+import type { Health } from "../data/report.ts";
+import type { Playback } from "./playback.ts";
+import type { ClusterState } from "./state.ts";
 
 export interface Status {
   readonly text: string;

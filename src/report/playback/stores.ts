@@ -1,10 +1,10 @@
 /** The external services and the replicated storage, on the map and in the inspector. */
-import type { ReplicaGroup, StoreMember } from "../../base/playback/recording.js";
-import { listText, nameText } from "../../base/words.js";
-import { causeSentences, conditionSentencesOf, type Findings, type Item, itemList } from "./findings.js";
-import type { Playback } from "./playback.js";
-import type { ClusterState } from "./state.js";
-import type { Status } from "./status.js";
+import type { ReplicaGroup, StoreMember } from "../../base/playback/recording.ts";
+import { listText, nameText } from "../../base/words.ts";
+import { causeSentences, conditionSentencesOf, type Findings, type Item, itemList } from "./findings.ts";
+import type { Playback } from "./playback.ts";
+import type { ClusterState } from "./state.ts";
+import type { Status } from "./status.ts";
 
 const MEMBER_STATUS: Readonly<Record<Exclude<StoreMember["state"], "running">, Status>> = {
   down: { text: "down", health: "down" },

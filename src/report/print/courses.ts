@@ -1,10 +1,10 @@
 /** The timelines on paper. Their times count from the failure. */
 
-import type { FailureOutcome } from "../../outages/types.js";
-import { type CourseTable, recoveryCourse, wayBackCourse, withCourses } from "../course-text.js";
-import { type Course, stageCourses } from "../data/run-courses.js";
-import type { FailureResults } from "../data/run-failures.js";
-import { aftermathFacts } from "../disaster-text.js";
+import type { FailureOutcome } from "../../outages/types.ts";
+import { type CourseTable, recoveryCourse, wayBackCourse, withCourses } from "../course-text.ts";
+import { type Course, stageCourses } from "../data/run-courses.ts";
+import type { FailureResults } from "../data/run-failures.ts";
+import { aftermathFacts } from "../disaster-text.ts";
 
 /** Two timelines of this length fit on a page. */
 const [COURSES_MAX, ROWS_MAX] = [3, 24];

@@ -6,10 +6,10 @@
  * cache, loses 2s with its node and has two primaries for as long as its centre is cut off.
  */
 
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { listText, nameText } from "../../base/words.js";
-import type { FailureOutcome, StoreOutcome } from "../../outages/types.js";
-import { rpoCell } from "../recovery-text.js";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import { listText, nameText } from "../../base/words.ts";
+import type { FailureOutcome, StoreOutcome } from "../../outages/types.ts";
+import { rpoCell } from "../recovery-text.ts";
 
 type Loss = StoreOutcome & Pick<FailureOutcome, "failure">;
 

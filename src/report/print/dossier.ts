@@ -6,12 +6,12 @@
  * is not the user's system, so its misses do not count. What one part has tried is removed from what the others list as
  * not covered.
  */
-import { combinedStatus } from "../../assessment/combined-status.js";
-import type { VerdictStatus } from "../../assessment/label.js";
-import { capitalised, countText, listText } from "../../base/words.js";
-import type { RunReport } from "../data/run.js";
-import type { PrintedLayouts } from "./layouts.js";
-import { NAMED_MAX, restsOnSentences } from "./placeholder-text.js";
+import { combinedStatus } from "../../assessment/combined-status.ts";
+import type { VerdictStatus } from "../../assessment/label.ts";
+import { capitalised, countText, listText } from "../../base/words.ts";
+import type { RunReport } from "../data/run.ts";
+import type { PrintedLayouts } from "./layouts.ts";
+import { NAMED_MAX, restsOnSentences } from "./placeholder-text.ts";
 
 export type PrintedRun = Pick<RunReport, "verdict" | "brief" | "printed" | "recovery" | "serviceTable">;
 

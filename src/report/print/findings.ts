@@ -9,21 +9,21 @@
  * A scenario that requires nothing is an experiment for its author, and what happened in it is the answer. It keeps the
  * summary's own sentences.
  */
-import { isOfPlan, type Reason } from "../../assessment/judgement/reasons.js";
-import { unmodelledIn } from "../../base/released-problems.js";
-import { capitalised, nameText } from "../../base/words.js";
-import { DATA_METRICS } from "../../experiments/runner/objectives.js";
-import { damageRowOf } from "../../outages/data-losses.js";
-import { lossOf } from "../../remedies/list/losses.js";
-import { cleanCopySentences, restoreSentence } from "../damage-text.js";
-import type { FailureResults } from "../data/run-failures.js";
-import { idleRunbookSentences, refusalSentences } from "../disaster-text.js";
-import { failureCount } from "../failure-groups.js";
-import { decidingCauses } from "../summary/prose.js";
-import { reasonFact } from "../summary/reason-text.js";
-import { metSentence } from "../summary/scenario-verdict.js";
-import type { ObjectiveResult, Summary } from "../summary/types.js";
-import { unmodelledSentences } from "../summary/unmodelled.js";
+import { isOfPlan, type Reason } from "../../assessment/judgement/reasons.ts";
+import { unmodelledIn } from "../../base/released-problems.ts";
+import { capitalised, nameText } from "../../base/words.ts";
+import { DATA_METRICS } from "../../experiments/runner/objectives.ts";
+import { damageRowOf } from "../../outages/data-losses.ts";
+import { lossOf } from "../../remedies/list/losses.ts";
+import { cleanCopySentences, restoreSentence } from "../damage-text.ts";
+import type { FailureResults } from "../data/run-failures.ts";
+import { idleRunbookSentences, refusalSentences } from "../disaster-text.ts";
+import { failureCount } from "../failure-groups.ts";
+import { decidingCauses } from "../summary/prose.ts";
+import { reasonFact } from "../summary/reason-text.ts";
+import { metSentence } from "../summary/scenario-verdict.ts";
+import type { ObjectiveResult, Summary } from "../summary/types.ts";
+import { unmodelledSentences } from "../summary/unmodelled.ts";
 
 export interface Findings {
   /** One sentence that says why the verdict has its label. */

@@ -5,8 +5,8 @@
  * the failure of its worst value if they all fit, and otherwise only that value. If even those do not fit, the study's objectives
  * come before those of its further scenarios, and the missed ones before the others. The results of the rest are counted.
  */
-import { present } from "../../base/assert.js";
-import { sumOf } from "../../base/units/lists.js";
+import { present } from "../../base/assert.ts";
+import { sumOf } from "../../base/units/lists.ts";
 import {
   ABSENCES,
   type Alternative,
@@ -16,7 +16,7 @@ import {
   notCovered,
   type OverallVerdict,
   type PrintedRun,
-} from "./dossier.js";
+} from "./dossier.ts";
 
 export interface SummaryPart {
   readonly title: string;

@@ -1,9 +1,9 @@
 /** Tells whether a value of a scenario is the user's own, comes from a drill or a fix, or is a placeholder or a default. */
-import { isDeepEqual, valueAt } from "../../base/units/plain-data.js";
-import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
-import type { YamlPath } from "../../kube/read/yaml-document.js";
-import { locationOf, matchingPaths } from "../../scenario/assumptions.js";
-import { type CurrentValue, type Proposal, proposalsOf } from "../../scenario/proposals.js";
+import { isDeepEqual, valueAt } from "../../base/units/plain-data.ts";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.ts";
+import type { YamlPath } from "../../kube/read/yaml-document.ts";
+import { locationOf, matchingPaths } from "../../scenario/assumptions.ts";
+import { type CurrentValue, type Proposal, proposalsOf } from "../../scenario/proposals.ts";
 
 export type Source = "stated" | "measured" | "proposed" | "placeholder" | "assumed";
 

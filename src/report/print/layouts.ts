@@ -6,22 +6,22 @@
  * they answer the same question, and "met" is about all of a row's values.
  */
 
-import { outcomeOf } from "../../assessment/choice/layouts/layout-outcomes.js";
-import { rankLayouts } from "../../assessment/choice/layouts/layout-ranking.js";
-import type { LayoutSketch } from "../../assessment/choice/layouts/layout-sketch.js";
-import type { LayoutCell } from "../../assessment/choice/layouts/layouts-view.js";
-import { coversAny } from "../../assessment/judgement/coverage.js";
-import { requirementsIn } from "../../assessment/judgement/judge-scenario.js";
-import { present } from "../../base/assert.js";
-import { termFor } from "../../base/topology-terms.js";
-import { capitalised, countText, listText } from "../../base/words.js";
-import { worstCell } from "../comparison/layout-failures.js";
-import { layoutsComparison } from "../comparison/layouts.js";
-import { markedText } from "../comparison/marks.js";
-import type { FailureResults } from "../data/run-failures.js";
-import type { LayoutsDetails } from "../experiment-details.js";
-import { priceText } from "../layouts.js";
-import type { Summary } from "../summary/types.js";
+import { outcomeOf } from "../../assessment/choice/layouts/layout-outcomes.ts";
+import { rankLayouts } from "../../assessment/choice/layouts/layout-ranking.ts";
+import type { LayoutSketch } from "../../assessment/choice/layouts/layout-sketch.ts";
+import type { LayoutCell } from "../../assessment/choice/layouts/layouts-view.ts";
+import { coversAny } from "../../assessment/judgement/coverage.ts";
+import { requirementsIn } from "../../assessment/judgement/judge-scenario.ts";
+import { present } from "../../base/assert.ts";
+import { termFor } from "../../base/topology-terms.ts";
+import { capitalised, countText, listText } from "../../base/words.ts";
+import { worstCell } from "../comparison/layout-failures.ts";
+import { layoutsComparison } from "../comparison/layouts.ts";
+import { markedText } from "../comparison/marks.ts";
+import type { FailureResults } from "../data/run-failures.ts";
+import type { LayoutsDetails } from "../experiment-details.ts";
+import { priceText } from "../layouts.ts";
+import type { Summary } from "../summary/types.ts";
 
 export interface PrintedLayouts {
   readonly statement: string;

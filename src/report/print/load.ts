@@ -1,7 +1,7 @@
 /** Says whether the survivors of a lost centre, site or cluster carry the load: their cores against the work. */
-import { amountText } from "../../base/metrics/metric-text.js";
-import { listText, nameText } from "../../base/words.js";
-import type { FailureOutcome } from "../../outages/types.js";
+import { amountText } from "../../base/metrics/metric-text.ts";
+import { listText, nameText } from "../../base/words.ts";
+import type { FailureOutcome } from "../../outages/types.ts";
 import {
   capacitySentences,
   holdsAll,
@@ -10,7 +10,7 @@ import {
   notCarriedText,
   unseenPending,
   useText,
-} from "../survivor-text.js";
+} from "../survivor-text.ts";
 
 export type LoadRow = readonly [
   failures: string,

@@ -1,5 +1,5 @@
 /** Words the placeholders of a result. The screen and the paper have the same sentence. */
-import { countText } from "../../base/words.js";
+import { countText } from "../../base/words.ts";
 
 export interface PlaceholderNames {
   /** The texts of all unchanged placeholders. */

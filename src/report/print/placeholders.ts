@@ -9,19 +9,19 @@
  * that the backup is not protected. It rests neither on the time of a restore, nor on the objective, which any value would miss.
  */
 
-import { selectorsText } from "../../base/failures/failure-selectors.js";
-import { textAt } from "../../base/units/plain-data.js";
-import { DATA_METRICS } from "../../experiments/runner/objectives.js";
-import type { YamlPath } from "../../kube/read/yaml-document.js";
-import type { OutageStage } from "../../outages/diagnosis/stages.js";
-import type { FailureOutcome, StoreOutcome } from "../../outages/types.js";
-import { inventedPaths } from "../../scenario/assumptions.js";
-import { compileObjectives, type Objective } from "../../scenario/objectives.js";
-import { fullReference } from "../../scenario/scalars.js";
-import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
-import type { FailureResults } from "../data/run-failures.js";
-import type { ObjectiveResult, Summary } from "../summary/types.js";
-import type { PlaceholderNames } from "./placeholder-text.js";
+import { selectorsText } from "../../base/failures/failure-selectors.ts";
+import { textAt } from "../../base/units/plain-data.ts";
+import { DATA_METRICS } from "../../experiments/runner/objectives.ts";
+import type { YamlPath } from "../../kube/read/yaml-document.ts";
+import type { OutageStage } from "../../outages/diagnosis/stages.ts";
+import type { FailureOutcome, StoreOutcome } from "../../outages/types.ts";
+import { inventedPaths } from "../../scenario/assumptions.ts";
+import { compileObjectives, type Objective } from "../../scenario/objectives.ts";
+import { fullReference } from "../../scenario/scalars.ts";
+import type { ScenarioSpec } from "../../scenario/schema/scenario.ts";
+import type { FailureResults } from "../data/run-failures.ts";
+import type { ObjectiveResult, Summary } from "../summary/types.ts";
+import type { PlaceholderNames } from "./placeholder-text.ts";
 
 /** One value of a scenario that is still a placeholder. Several values can share a text. */
 export interface PlaceholderValue {

@@ -1,33 +1,33 @@
 /** What the printed report of a run needs beyond the data of its screen. It has facts, and no advice. */
 
-import { requirementsIn } from "../../assessment/judgement/judge-scenario.js";
-import { requiresAnything } from "../../assessment/judgement/requirements.js";
-import type { ScenarioResults } from "../../assessment/scenario-results.js";
-import { qualifiedName } from "../../base/metrics/subject.js";
-import { unmodelledIn } from "../../base/released-problems.js";
-import { termFor } from "../../base/topology-terms.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { capitalised } from "../../base/words.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { FailureOutcome } from "../../outages/types.js";
-import type { RunReportInput } from "../data/run.js";
-import { type Brief, objectiveRow } from "../data/run-brief.js";
-import type { Course } from "../data/run-courses.js";
-import type { FailureResults } from "../data/run-failures.js";
-import { incidentSentence, incidentsOf } from "../incidents.js";
-import { selectionSentences, stepsText, yearlyFacts } from "../recovery-text.js";
-import type { Summary } from "../summary/types.js";
-import { unmodelledSentences } from "../summary/unmodelled.js";
-import { uncoveredNotes } from "../uncovered-text.js";
-import { printedCourses } from "./courses.js";
-import { twoWritersSentences, uncoveredStoreSentences } from "./data-caveats.js";
-import { describedFindings, type Findings, judgedFindings } from "./findings.js";
-import type { SourcedInputs } from "./inputs.js";
-import { studyCells } from "./layouts.js";
-import { type LoadRow, loadRows } from "./load.js";
-import type { PlaceholderNames } from "./placeholder-text.js";
-import { type SystemDrawing, systemOf } from "./system.js";
-import { type Untried, untriedOf } from "./untried.js";
+import { requirementsIn } from "../../assessment/judgement/judge-scenario.ts";
+import { requiresAnything } from "../../assessment/judgement/requirements.ts";
+import type { ScenarioResults } from "../../assessment/scenario-results.ts";
+import { qualifiedName } from "../../base/metrics/subject.ts";
+import { unmodelledIn } from "../../base/released-problems.ts";
+import { termFor } from "../../base/topology-terms.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { capitalised } from "../../base/words.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { FailureOutcome } from "../../outages/types.ts";
+import type { RunReportInput } from "../data/run.ts";
+import { type Brief, objectiveRow } from "../data/run-brief.ts";
+import type { Course } from "../data/run-courses.ts";
+import type { FailureResults } from "../data/run-failures.ts";
+import { incidentSentence, incidentsOf } from "../incidents.ts";
+import { selectionSentences, stepsText, yearlyFacts } from "../recovery-text.ts";
+import type { Summary } from "../summary/types.ts";
+import { unmodelledSentences } from "../summary/unmodelled.ts";
+import { uncoveredNotes } from "../uncovered-text.ts";
+import { printedCourses } from "./courses.ts";
+import { twoWritersSentences, uncoveredStoreSentences } from "./data-caveats.ts";
+import { describedFindings, type Findings, judgedFindings } from "./findings.ts";
+import type { SourcedInputs } from "./inputs.ts";
+import { studyCells } from "./layouts.ts";
+import { type LoadRow, loadRows } from "./load.ts";
+import type { PlaceholderNames } from "./placeholder-text.ts";
+import { type SystemDrawing, systemOf } from "./system.ts";
+import { type Untried, untriedOf } from "./untried.ts";
 
 export interface Prediction extends Findings {
   /** `value` is `reached` without the subject and the failure. */

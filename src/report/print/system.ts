@@ -1,18 +1,18 @@
 /** Describes the simulated system for its drawing: what each centre holds, and the links between the centres. */
 
-import { amountText } from "../../base/metrics/metric-text.js";
-import type { CompactRun } from "../../base/metrics/replication.js";
-import { sumOf } from "../../base/units/lists.js";
-import { milliValue } from "../../base/units/quantity.js";
-import { countText, listText, nameText } from "../../base/words.js";
-import { backupCentresOf } from "../../cluster/applications/rules/model.js";
-import { storeRulesOf } from "../../cluster/applications/rules/places.js";
-import type { Model } from "../../cluster/model/model.js";
-import { mean } from "../../engine/variates.js";
-import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { firstFailureUs } from "../../outages/recovery-time.js";
-import { sketchOf } from "../layout-sketch.js";
-import { delayText } from "./inputs.js";
+import { amountText } from "../../base/metrics/metric-text.ts";
+import type { CompactRun } from "../../base/metrics/replication.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import { milliValue } from "../../base/units/quantity.ts";
+import { countText, listText, nameText } from "../../base/words.ts";
+import { backupCentresOf } from "../../cluster/applications/rules/model.ts";
+import { storeRulesOf } from "../../cluster/applications/rules/places.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { mean } from "../../engine/variates.ts";
+import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { firstFailureUs } from "../../outages/recovery-time.ts";
+import { sketchOf } from "../layout-sketch.ts";
+import { delayText } from "./inputs.ts";
 
 export interface SystemDrawing {
   readonly sites: readonly {

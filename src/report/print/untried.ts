@@ -1,13 +1,13 @@
 /** Names the failures about which a prediction says nothing. */
 
-import type { ScenarioResults } from "../../assessment/scenario-results.js";
-import { termFor } from "../../base/topology-terms.js";
-import { listText, nameText } from "../../base/words.js";
-import { storeRulesOf } from "../../cluster/applications/rules/places.js";
-import { damagesOf, type FailureModel } from "../../cluster/model/failures.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { FailureOutcome } from "../../outages/types.js";
-import { failureCount } from "../failure-groups.js";
+import type { ScenarioResults } from "../../assessment/scenario-results.ts";
+import { termFor } from "../../base/topology-terms.ts";
+import { listText, nameText } from "../../base/words.ts";
+import { storeRulesOf } from "../../cluster/applications/rules/places.ts";
+import { damagesOf, type FailureModel } from "../../cluster/model/failures.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { FailureOutcome } from "../../outages/types.ts";
+import { failureCount } from "../failure-groups.ts";
 
 export interface Untried {
   /** Each is a phrase such as `a failed link`. */

@@ -10,16 +10,16 @@
  * the RTO is missed, that one also gets `decidesResult`, and is stated beside the verdict.
  */
 
-import type { ScenarioResults } from "../../assessment/scenario-results.js";
-import { type Assumption, type AssumptionCondition, unconditional } from "../../base/assumption.js";
-import { failureNameOf } from "../../base/failures/occurrence-names.js";
-import { listText, nameText } from "../../base/words.js";
-import type { OutageStage } from "../../outages/diagnosis/stages.js";
-import { disturbancesIn } from "../../outages/prospects.js";
-import type { RecoveryTable } from "../../outages/types.js";
-import type { RankedCause } from "../causes.js";
-import { isHarmed, isUnrecovered } from "./services.js";
-import { type PolicyHarm, slowestRecovery } from "./worst-run.js";
+import type { ScenarioResults } from "../../assessment/scenario-results.ts";
+import { type Assumption, type AssumptionCondition, unconditional } from "../../base/assumption.ts";
+import { failureNameOf } from "../../base/failures/occurrence-names.ts";
+import { listText, nameText } from "../../base/words.ts";
+import type { OutageStage } from "../../outages/diagnosis/stages.ts";
+import { disturbancesIn } from "../../outages/prospects.ts";
+import type { RecoveryTable } from "../../outages/types.ts";
+import type { RankedCause } from "../causes.ts";
+import { isHarmed, isUnrecovered } from "./services.ts";
+import { type PolicyHarm, slowestRecovery } from "./worst-run.ts";
 
 type Decided = AssumptionCondition["decides"];
 type Conditional = Assumption & { readonly condition: AssumptionCondition };

@@ -1,14 +1,14 @@
 /** Says how a policy fares under other losses, and how many nodes it needs to survive them. */
 
-import type { PolicyNeed } from "../../assessment/choice/policies/policy-needs.js";
-import type { PolicyWeakness } from "../../assessment/choice/weakness.js";
-import { amountText } from "../../base/metrics/metric-text.js";
-import { counted } from "../../base/text-table.js";
-import type { TopologyTerms } from "../../base/topology-terms.js";
-import { listText, nameText } from "../../base/words.js";
-import { lossesText } from "../plan/words.js";
-import { METRIC_NAMES } from "../recovery-text.js";
-import { whenText } from "./objective-text.js";
+import type { PolicyNeed } from "../../assessment/choice/policies/policy-needs.ts";
+import type { PolicyWeakness } from "../../assessment/choice/weakness.ts";
+import { amountText } from "../../base/metrics/metric-text.ts";
+import { counted } from "../../base/text-table.ts";
+import type { TopologyTerms } from "../../base/topology-terms.ts";
+import { listText, nameText } from "../../base/words.ts";
+import { lossesText } from "../plan/words.ts";
+import { METRIC_NAMES } from "../recovery-text.ts";
+import { whenText } from "./objective-text.ts";
 
 export const SERVERS_CAVEAT = "Fewer nodes in use need not free a server.";
 

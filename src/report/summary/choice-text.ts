@@ -1,52 +1,52 @@
 /** Puts the choice of a policy into words: which one to choose, its gain and its price, and which to avoid. */
 
-import type { FaultRuns } from "../../assessment/choice/policies/fault-runs.js";
+import type { FaultRuns } from "../../assessment/choice/policies/fault-runs.ts";
 import type {
   AdviceByFault,
   AdviceByGain,
   ChoiceReservation,
   PolicyAdvice,
-} from "../../assessment/choice/policies/policy-advice.js";
+} from "../../assessment/choice/policies/policy-advice.ts";
 import {
   MEAN_WAIT,
   type PolicyChoice,
   type PolicyFault,
   WAIT_RESOLUTION_SECONDS,
-} from "../../assessment/choice/policies/policy-choice.js";
-import { figuresOf, type PolicyFigures } from "../../assessment/choice/policies/policy-figures.js";
-import { isLessWork, rowsOf } from "../../assessment/choice/policies/policy-gain.js";
+} from "../../assessment/choice/policies/policy-choice.ts";
+import { figuresOf, type PolicyFigures } from "../../assessment/choice/policies/policy-figures.ts";
+import { isLessWork, rowsOf } from "../../assessment/choice/policies/policy-gain.ts";
 import {
   type RuleTrade,
   recoverySeconds,
   type SlowestRecovery,
-} from "../../assessment/choice/policies/policy-harms.js";
-import { slowerThanRival } from "../../assessment/choice/policies/policy-reliability.js";
-import { isOfPlannedClusters, type PolicyTable } from "../../assessment/choice/policies/policy-table.js";
-import { fails } from "../../assessment/label.js";
-import { amountText } from "../../base/metrics/metric-text.js";
-import { isSkew } from "../../base/metrics/packing-metrics.js";
-import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
-import { infiniteText } from "../../base/metrics/run-values.js";
-import { qualifiedName } from "../../base/metrics/subject.js";
-import { unmodelledIn } from "../../base/released-problems.js";
-import type { TopologyTerms } from "../../base/topology-terms.js";
-import { listText, nameText } from "../../base/words.js";
-import { longestWaitsOf } from "../../experiments/results/rankings.js";
-import type { Choice } from "../../experiments/statistics/choice.js";
-import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
-import type { PendingRisk } from "../../experiments/statistics/placed-work.js";
-import { NEGLIGIBLE } from "../../experiments/statistics/ranking.js";
-import type { SlowerRecovery } from "../../experiments/statistics/slower-recovery.js";
-import { isOf } from "../../experiments/statistics/study-summary.js";
-import type { LenientPolicy } from "../../scenario/plugin-points.js";
-import { lossesText } from "../plan/words.js";
-import { needClause, untriedSentence, weaknessSentence } from "./challenge-text.js";
-import { whenText } from "./objective-text.js";
-import { verdictOf } from "./prose.js";
-import { phraseOf, runnerUpSentences, unconfirmedSentence, waitedText } from "./ranking-text.js";
-import { COUNT_UNITS, closeAmountText, lowerCased, metricTitle } from "./spread.js";
-import type { Headline, Summary } from "./types.js";
-import { unmodelledSentences } from "./unmodelled.js";
+} from "../../assessment/choice/policies/policy-harms.ts";
+import { slowerThanRival } from "../../assessment/choice/policies/policy-reliability.ts";
+import { isOfPlannedClusters, type PolicyTable } from "../../assessment/choice/policies/policy-table.ts";
+import { fails } from "../../assessment/label.ts";
+import { amountText } from "../../base/metrics/metric-text.ts";
+import { isSkew } from "../../base/metrics/packing-metrics.ts";
+import type { RankedRow, Ranking } from "../../base/metrics/ranking.ts";
+import { infiniteText } from "../../base/metrics/run-values.ts";
+import { qualifiedName } from "../../base/metrics/subject.ts";
+import { unmodelledIn } from "../../base/released-problems.ts";
+import type { TopologyTerms } from "../../base/topology-terms.ts";
+import { listText, nameText } from "../../base/words.ts";
+import { longestWaitsOf } from "../../experiments/results/rankings.ts";
+import type { Choice } from "../../experiments/statistics/choice.ts";
+import { isClearlyLower } from "../../experiments/statistics/clearly-better.ts";
+import type { PendingRisk } from "../../experiments/statistics/placed-work.ts";
+import { NEGLIGIBLE } from "../../experiments/statistics/ranking.ts";
+import type { SlowerRecovery } from "../../experiments/statistics/slower-recovery.ts";
+import { isOf } from "../../experiments/statistics/study-summary.ts";
+import type { LenientPolicy } from "../../scenario/plugin-points.ts";
+import { lossesText } from "../plan/words.ts";
+import { needClause, untriedSentence, weaknessSentence } from "./challenge-text.ts";
+import { whenText } from "./objective-text.ts";
+import { verdictOf } from "./prose.ts";
+import { phraseOf, runnerUpSentences, unconfirmedSentence, waitedText } from "./ranking-text.ts";
+import { COUNT_UNITS, closeAmountText, lowerCased, metricTitle } from "./spread.ts";
+import type { Headline, Summary } from "./types.ts";
+import { unmodelledSentences } from "./unmodelled.ts";
 
 /** Follows "it" or "each". */
 const MERITS: Readonly<

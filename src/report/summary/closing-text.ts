@@ -1,11 +1,11 @@
 /** The next step and the assumptions, with which the first screen of the terminal and of the report ends. */
 
-import { placeholderSentences } from "../../base/assumption.js";
-import { unmodelledIn } from "../../base/released-problems.js";
-import { hasLeftOut, wasTriedInVain } from "../improvement-text.js";
-import { assumptionsText } from "./prose.js";
-import type { Summary } from "./types.js";
-import { unmodelledSentences } from "./unmodelled.js";
+import { placeholderSentences } from "../../base/assumption.ts";
+import { unmodelledIn } from "../../base/released-problems.ts";
+import { hasLeftOut, wasTriedInVain } from "../improvement-text.ts";
+import { assumptionsText } from "./prose.ts";
+import type { Summary } from "./types.ts";
+import { unmodelledSentences } from "./unmodelled.ts";
 
 /** Everything on which the result rests, with at most `max` of the assumptions. */
 export function assumedSentences(summary: Summary, max?: number): string[] {

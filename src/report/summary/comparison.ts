@@ -1,36 +1,36 @@
 /** Puts a comparison of scheduling policies into sentences. */
 
-import { policyAdviceOf, recommendedPolicies } from "../../assessment/choice/policies/policy-advice.js";
-import { challengedChoice } from "../../assessment/choice/policies/policy-challenge.js";
-import type { PolicyChoice } from "../../assessment/choice/policies/policy-choice.js";
-import { rowsOf } from "../../assessment/choice/policies/policy-gain.js";
-import { idleLeader } from "../../assessment/choice/policies/policy-reliability.js";
-import { type PolicyTable, policyTableOf } from "../../assessment/choice/policies/policy-table.js";
-import { isJobFailure } from "../../assessment/judgement/run-conditions.js";
-import type { ScenarioResults } from "../../assessment/scenario-results.js";
-import type { Ranking } from "../../base/metrics/ranking.js";
-import { capitalised, listText, nameText } from "../../base/words.js";
-import { describedConditions } from "../condition-sentences.js";
-import { horizonText } from "../recovery-text.js";
-import { riskGroups } from "../risk-text.js";
-import { needCaveats } from "./challenge-text.js";
+import { policyAdviceOf, recommendedPolicies } from "../../assessment/choice/policies/policy-advice.ts";
+import { challengedChoice } from "../../assessment/choice/policies/policy-challenge.ts";
+import type { PolicyChoice } from "../../assessment/choice/policies/policy-choice.ts";
+import { rowsOf } from "../../assessment/choice/policies/policy-gain.ts";
+import { idleLeader } from "../../assessment/choice/policies/policy-reliability.ts";
+import { type PolicyTable, policyTableOf } from "../../assessment/choice/policies/policy-table.ts";
+import { isJobFailure } from "../../assessment/judgement/run-conditions.ts";
+import type { ScenarioResults } from "../../assessment/scenario-results.ts";
+import type { Ranking } from "../../base/metrics/ranking.ts";
+import { capitalised, listText, nameText } from "../../base/words.ts";
+import { describedConditions } from "../condition-sentences.ts";
+import { horizonText } from "../recovery-text.ts";
+import { riskGroups } from "../risk-text.ts";
+import { needCaveats } from "./challenge-text.ts";
 import {
   adviceText,
   chosenNeedClause,
   clairvoyantSentence,
   meanText,
   unfairSentence,
-} from "./choice-text.js";
-import type { FactSources } from "./facts/fact.js";
-import { isolationRules } from "./facts/isolation.js";
-import { jobCounts, requeueSentences } from "./facts/jobs.js";
-import type { RankedFact } from "./facts/table.js";
-import { harmHeadline } from "./headline.js";
-import { firstSentenceOf, type Sentence, statedSentences, withPolicy } from "./prose.js";
-import { phraseOf, rankingSentences, unfinishedText, waitedText } from "./ranking-text.js";
-import { isHarmed, isUnrecovered, moreHarmedFirst } from "./services.js";
-import type { ServiceRow } from "./types.js";
-import type { PolicyHarm } from "./worst-run.js";
+} from "./choice-text.ts";
+import type { FactSources } from "./facts/fact.ts";
+import { isolationRules } from "./facts/isolation.ts";
+import { jobCounts, requeueSentences } from "./facts/jobs.ts";
+import type { RankedFact } from "./facts/table.ts";
+import { harmHeadline } from "./headline.ts";
+import { firstSentenceOf, type Sentence, statedSentences, withPolicy } from "./prose.ts";
+import { phraseOf, rankingSentences, unfinishedText, waitedText } from "./ranking-text.ts";
+import { isHarmed, isUnrecovered, moreHarmedFirst } from "./services.ts";
+import type { ServiceRow } from "./types.ts";
+import type { PolicyHarm } from "./worst-run.ts";
 
 export interface ComparisonAnswer {
   /** The first is the headline. */

@@ -3,16 +3,16 @@
  * differ in their rank can share a step.
  */
 
-import { REASONS, type Reason } from "../../assessment/judgement/reasons.js";
-import { SIMPLIFICATIONS } from "../../assessment/simplifications/table.js";
-import { selectorsText } from "../../base/failures/failure-selectors.js";
-import type { SimplificationName } from "../../base/simplification-names.js";
-import { nameText } from "../../base/words.js";
-import { wasStarting } from "../../outages/recovery-time.js";
-import { unrestoredRemedy } from "../../remedies/list/way-back.js";
-import { horizonFlag } from "../recovery-text.js";
-import { witnessCommand } from "../risk-text.js";
-import type { FactSources } from "./facts/fact.js";
+import { REASONS, type Reason } from "../../assessment/judgement/reasons.ts";
+import { SIMPLIFICATIONS } from "../../assessment/simplifications/table.ts";
+import { selectorsText } from "../../base/failures/failure-selectors.ts";
+import type { SimplificationName } from "../../base/simplification-names.ts";
+import { nameText } from "../../base/words.ts";
+import { wasStarting } from "../../outages/recovery-time.ts";
+import { unrestoredRemedy } from "../../remedies/list/way-back.ts";
+import { horizonFlag } from "../recovery-text.ts";
+import { witnessCommand } from "../risk-text.ts";
+import type { FactSources } from "./facts/fact.ts";
 
 /** It is undefined for a miss, and for harm that only its remedy can remove. `sources` are the results of `run`. */
 export function decidingStep(reason: Reason, sources?: FactSources): string | undefined {

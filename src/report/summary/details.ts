@@ -8,29 +8,29 @@
  * add for which part of the failed requests it accounts under a and under c, and do not repeat its sentence or its remedy.
  */
 
-import type { WitnessFile } from "../../assessment/challenge/risks.js";
-import { capacityRemedy } from "../../assessment/fixes/harms-to-remedy.js";
-import type { Reason, ReasonKind } from "../../assessment/judgement/reasons.js";
-import { releasedKindOf } from "../../assessment/released-reasons.js";
-import { present } from "../../base/assert.js";
-import { unmodelledIn } from "../../base/released-problems.js";
-import { capitalised, listText, nameText } from "../../base/words.js";
-import type { FailureOutcome } from "../../outages/types.js";
-import type { RankedCause } from "../causes.js";
-import { withCourses } from "../course-text.js";
-import { aftermathSentences, copySentences, idleRunbookSentences } from "../disaster-text.js";
-import { hasNoValues } from "../recovery-text.js";
-import { fixesLoss, riskClause, riskGroups } from "../risk-text.js";
-import { affectedRunsText } from "../run-counts.js";
-import { capacitySentences, unseenPending } from "../survivor-text.js";
-import { decidingStep } from "./deciding-step.js";
-import type { RankedFact } from "./facts/table.js";
-import { SELF_EXPLAINED } from "./named-reasons.js";
-import { settingText, underText } from "./prose.js";
-import { reasonSentence } from "./reason-text.js";
-import { withLongestOutage } from "./scenario-verdict.js";
-import type { Summary } from "./types.js";
-import { unmodelledSentences } from "./unmodelled.js";
+import type { WitnessFile } from "../../assessment/challenge/risks.ts";
+import { capacityRemedy } from "../../assessment/fixes/harms-to-remedy.ts";
+import type { Reason, ReasonKind } from "../../assessment/judgement/reasons.ts";
+import { releasedKindOf } from "../../assessment/released-reasons.ts";
+import { present } from "../../base/assert.ts";
+import { unmodelledIn } from "../../base/released-problems.ts";
+import { capitalised, listText, nameText } from "../../base/words.ts";
+import type { FailureOutcome } from "../../outages/types.ts";
+import type { RankedCause } from "../causes.ts";
+import { withCourses } from "../course-text.ts";
+import { aftermathSentences, copySentences, idleRunbookSentences } from "../disaster-text.ts";
+import { hasNoValues } from "../recovery-text.ts";
+import { fixesLoss, riskClause, riskGroups } from "../risk-text.ts";
+import { affectedRunsText } from "../run-counts.ts";
+import { capacitySentences, unseenPending } from "../survivor-text.ts";
+import { decidingStep } from "./deciding-step.ts";
+import type { RankedFact } from "./facts/table.ts";
+import { SELF_EXPLAINED } from "./named-reasons.ts";
+import { settingText, underText } from "./prose.ts";
+import { reasonSentence } from "./reason-text.ts";
+import { withLongestOutage } from "./scenario-verdict.ts";
+import type { Summary } from "./types.ts";
+import { unmodelledSentences } from "./unmodelled.ts";
 
 /** One thing that happened. */
 export interface DetailItem {

@@ -4,47 +4,47 @@
  */
 
 import { greatest } from "d3-array";
-import { isChosen } from "../../assessment/challenge/chosen-runs.js";
-import { type ReportedRisk, reportedFindings } from "../../assessment/challenge/reported-risks.js";
-import { capacityRemedy } from "../../assessment/fixes/harms-to-remedy.js";
-import { harmKindOf } from "../../assessment/judgement/harm-kind.js";
-import type { Judgement } from "../../assessment/judgement/judge.js";
-import type { Reason } from "../../assessment/judgement/reasons.js";
-import { fails, statusOf } from "../../assessment/label.js";
-import { present } from "../../base/assert.js";
-import { failureNameOf } from "../../base/failures/occurrence-names.js";
-import { stateKey } from "../../base/metrics/cluster-state.js";
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import type { CompactRun } from "../../base/metrics/replication.js";
-import { outageStartUs } from "../../base/metrics/replication.js";
-import { isPlacedStore } from "../../base/metrics/subject.js";
-import { secondsText } from "../../base/units/duration-text.js";
-import { capitalised, nameText } from "../../base/words.js";
-import { hasLostData } from "../../outages/data-losses.js";
-import type { FailureOutcome } from "../../outages/types.js";
-import { fasterCopyWithinObjectives } from "../../remedies/list/faster-copy.js";
-import { quorumAdvice } from "../../remedies/list/quorum.js";
-import { type RankedCause, rankCauses } from "../causes.js";
-import { recoveryCourse } from "../course-text.js";
-import { cleanCopySentences, fasterCopySentences, restoreSentence } from "../damage-text.js";
+import { isChosen } from "../../assessment/challenge/chosen-runs.ts";
+import { type ReportedRisk, reportedFindings } from "../../assessment/challenge/reported-risks.ts";
+import { capacityRemedy } from "../../assessment/fixes/harms-to-remedy.ts";
+import { harmKindOf } from "../../assessment/judgement/harm-kind.ts";
+import type { Judgement } from "../../assessment/judgement/judge.ts";
+import type { Reason } from "../../assessment/judgement/reasons.ts";
+import { fails, statusOf } from "../../assessment/label.ts";
+import { present } from "../../base/assert.ts";
+import { failureNameOf } from "../../base/failures/occurrence-names.ts";
+import { stateKey } from "../../base/metrics/cluster-state.ts";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import type { CompactRun } from "../../base/metrics/replication.ts";
+import { outageStartUs } from "../../base/metrics/replication.ts";
+import { isPlacedStore } from "../../base/metrics/subject.ts";
+import { secondsText } from "../../base/units/duration-text.ts";
+import { capitalised, nameText } from "../../base/words.ts";
+import { hasLostData } from "../../outages/data-losses.ts";
+import type { FailureOutcome } from "../../outages/types.ts";
+import { fasterCopyWithinObjectives } from "../../remedies/list/faster-copy.ts";
+import { quorumAdvice } from "../../remedies/list/quorum.ts";
+import { type RankedCause, rankCauses } from "../causes.ts";
+import { recoveryCourse } from "../course-text.ts";
+import { cleanCopySentences, fasterCopySentences, restoreSentence } from "../damage-text.ts";
 import {
   idleRunbookSentences,
   needlessRunbookRemedy,
   refusalSentences,
   wayBackRemedy,
-} from "../disaster-text.js";
-import { riskClause, riskFixText } from "../risk-text.js";
-import { stateClause } from "../state-text.js";
-import { decidingStep, requiringStep } from "./deciding-step.js";
-import { conditionFacts } from "./facts/conditions.js";
-import { lossCause } from "./facts/data.js";
-import { expiryFacts, lateCapacityRemedy, missedRtoExpiry } from "./facts/expiry.js";
-import { type FactSources, outcomeIn } from "./facts/fact.js";
-import { neverScheduledFacts, stateFacts } from "./facts/states.js";
-import { decidingCauses } from "./prose.js";
-import { isHarmed, isUnrecovered } from "./services.js";
-import type { Explanation, ObjectiveResult, ServiceRow } from "./types.js";
-import { slowestRecovery } from "./worst-run.js";
+} from "../disaster-text.ts";
+import { riskClause, riskFixText } from "../risk-text.ts";
+import { stateClause } from "../state-text.ts";
+import { decidingStep, requiringStep } from "./deciding-step.ts";
+import { conditionFacts } from "./facts/conditions.ts";
+import { lossCause } from "./facts/data.ts";
+import { expiryFacts, lateCapacityRemedy, missedRtoExpiry } from "./facts/expiry.ts";
+import { type FactSources, outcomeIn } from "./facts/fact.ts";
+import { neverScheduledFacts, stateFacts } from "./facts/states.ts";
+import { decidingCauses } from "./prose.ts";
+import { isHarmed, isUnrecovered } from "./services.ts";
+import type { Explanation, ObjectiveResult, ServiceRow } from "./types.ts";
+import { slowestRecovery } from "./worst-run.ts";
 
 /** What a verdict is about. Without `of`, it is whatever was harmed the most. */
 interface Subject {

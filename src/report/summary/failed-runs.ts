@@ -1,7 +1,7 @@
 /** Puts the runs that ended in an error first, because any other result is then incomplete. */
-import type { ScenarioResults } from "../../assessment/scenario-results.js";
-import { verdictOf } from "./prose.js";
-import type { Summary } from "./types.js";
+import type { ScenarioResults } from "../../assessment/scenario-results.ts";
+import { verdictOf } from "./prose.ts";
+import type { Summary } from "./types.ts";
 
 export function withFailedRuns(
   summary: Summary,

@@ -1,17 +1,17 @@
 /** Says what happened to the requests of the most harmed Services. The causes have a place of their own. */
 
-import { amountText } from "../../base/metrics/metric-text.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { SECOND } from "../../base/units/time.js";
-import { capitalised, listText, subjectText } from "../../base/words.js";
-import { type RankedCause, rankCauses } from "../causes.js";
-import { incidentsOf } from "../incidents.js";
-import { harmHeadline, lostRequestsClause, SIMILAR_RATE_MAX } from "./headline.js";
-import { furtherOutageSentence, lateRecovery, lateStartSentence, scalingSentence } from "./outage-course.js";
-import { isHarmed, isUnrecovered, runHarms } from "./services.js";
-import { type PolicyResults, runValueText } from "./spread.js";
-import type { ServiceRow, WorstRun } from "./types.js";
-import { slowestRecovery } from "./worst-run.js";
+import { amountText } from "../../base/metrics/metric-text.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { capitalised, listText, subjectText } from "../../base/words.ts";
+import { type RankedCause, rankCauses } from "../causes.ts";
+import { incidentsOf } from "../incidents.ts";
+import { harmHeadline, lostRequestsClause, SIMILAR_RATE_MAX } from "./headline.ts";
+import { furtherOutageSentence, lateRecovery, lateStartSentence, scalingSentence } from "./outage-course.ts";
+import { isHarmed, isUnrecovered, runHarms } from "./services.ts";
+import { type PolicyResults, runValueText } from "./spread.ts";
+import type { ServiceRow, WorstRun } from "./types.ts";
+import { slowestRecovery } from "./worst-run.ts";
 
 /** Describes the harm to `first`, its course and the other Services. The runs must have the same failures. */
 export function harmSentences(

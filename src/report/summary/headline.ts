@@ -4,31 +4,31 @@
  * runs that ended alike.
  */
 
-import { failureNameOf } from "../../base/failures/occurrence-names.js";
-import { isDown } from "../../base/metrics/down.js";
-import { amountText, requestsText } from "../../base/metrics/metric-text.js";
-import { recoveryIn } from "../../base/metrics/outage-ends.js";
-import { outageStartUs, type RunValue } from "../../base/metrics/replication.js";
-import { interventionTimesUs } from "../../base/metrics/runbooks.js";
-import { qualifiedName } from "../../base/metrics/subject.js";
-import { counted } from "../../base/text-table.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { meanOf } from "../../base/units/lists.js";
-import { SECOND } from "../../base/units/time.js";
-import { capitalised } from "../../base/words.js";
-import { rowsOf } from "../../outages/recovery-time.js";
-import { failingTimeText } from "../causes.js";
+import { failureNameOf } from "../../base/failures/occurrence-names.ts";
+import { isDown } from "../../base/metrics/down.ts";
+import { amountText, requestsText } from "../../base/metrics/metric-text.ts";
+import { recoveryIn } from "../../base/metrics/outage-ends.ts";
+import { outageStartUs, type RunValue } from "../../base/metrics/replication.ts";
+import { interventionTimesUs } from "../../base/metrics/runbooks.ts";
+import { qualifiedName } from "../../base/metrics/subject.ts";
+import { counted } from "../../base/text-table.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { meanOf } from "../../base/units/lists.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { capitalised } from "../../base/words.ts";
+import { rowsOf } from "../../outages/recovery-time.ts";
+import { failingTimeText } from "../causes.ts";
 import {
   type Incident,
   incidentClause,
   incidentsNamed,
   incidentsOf,
   type StepIncident,
-} from "../incidents.js";
-import type { Sentence } from "./prose.js";
-import { isUnrecovered, type RunHarm, rowOfService, runHarms, slowestFailure } from "./services.js";
-import type { PolicyResults } from "./spread.js";
-import type { ServiceRow } from "./types.js";
+} from "../incidents.ts";
+import type { Sentence } from "./prose.ts";
+import { isUnrecovered, type RunHarm, rowOfService, runHarms, slowestFailure } from "./services.ts";
+import type { PolicyResults } from "./spread.ts";
+import type { ServiceRow } from "./types.ts";
 
 export interface HarmHeadline extends Sentence {
   /** The lowest success rate that the sentence accounts for. */

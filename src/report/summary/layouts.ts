@@ -1,12 +1,12 @@
 /** Puts the choice of a layout into words: which one to choose, why, and which to avoid. */
 
-import type { LayoutMerit } from "../../assessment/choice/layouts/layout-criteria.js";
+import type { LayoutMerit } from "../../assessment/choice/layouts/layout-criteria.ts";
 import {
   isMissedIn,
   isUndecidedIn,
   judgeLayouts,
   missedIn,
-} from "../../assessment/choice/layouts/layout-judgement.js";
+} from "../../assessment/choice/layouts/layout-judgement.ts";
 import {
   hasClusters,
   isReplicatedDifferently,
@@ -15,18 +15,18 @@ import {
   outcomeOf,
   SHORTFALLS,
   shortfallOf,
-} from "../../assessment/choice/layouts/layout-outcomes.js";
+} from "../../assessment/choice/layouts/layout-outcomes.ts";
 import {
   fastestWriters,
   isRecommended,
   type LayoutRanking,
-} from "../../assessment/choice/layouts/layout-ranking.js";
-import type { RatedLayout } from "../../assessment/choice/layouts/rated-layout.js";
-import { reliesOn } from "../../assessment/judgement/judge.js";
-import { fractionText } from "../../base/metrics/remaining-capacity.js";
-import { listText } from "../../base/words.js";
-import type { FailureOutcome } from "../../outages/types.js";
-import { AVOIDED_MAX, decidingCell } from "../layout-failures.js";
+} from "../../assessment/choice/layouts/layout-ranking.ts";
+import type { RatedLayout } from "../../assessment/choice/layouts/rated-layout.ts";
+import { reliesOn } from "../../assessment/judgement/judge.ts";
+import { fractionText } from "../../base/metrics/remaining-capacity.ts";
+import { listText } from "../../base/words.ts";
+import type { FailureOutcome } from "../../outages/types.ts";
+import { AVOIDED_MAX, decidingCell } from "../layout-failures.ts";
 import {
   applicationLatencies,
   hasStandIn,
@@ -34,9 +34,9 @@ import {
   latencyText,
   priceText,
   timeParts,
-} from "../layouts.js";
-import { availabilityText, horizonText, METRIC_NAMES, selectionSentences } from "../recovery-text.js";
-import { breaksText, chooseText, nearestSentence, TESTED, undecidedSentence } from "./choice-text.js";
+} from "../layouts.ts";
+import { availabilityText, horizonText, METRIC_NAMES, selectionSentences } from "../recovery-text.ts";
+import { breaksText, chooseText, nearestSentence, TESTED, undecidedSentence } from "./choice-text.ts";
 
 const CLAUSES: Readonly<Record<LayoutShortfall, string>> = {
   notRun: "nothing was tested",

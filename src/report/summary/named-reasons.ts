@@ -9,11 +9,11 @@
  * of `spread`. {@link firstWarning} returns the second.
  */
 
-import type { Judgement } from "../../assessment/judgement/judge.js";
-import { REASONS, type Reason, type ReasonKind } from "../../assessment/judgement/reasons.js";
-import { fails, statusOf } from "../../assessment/label.js";
-import { uncoveredSentence } from "../uncovered-text.js";
-import { reasonSentence } from "./reason-text.js";
+import type { Judgement } from "../../assessment/judgement/judge.ts";
+import { REASONS, type Reason, type ReasonKind } from "../../assessment/judgement/reasons.ts";
+import { fails, statusOf } from "../../assessment/label.ts";
+import { uncoveredSentence } from "../uncovered-text.ts";
+import { reasonSentence } from "./reason-text.ts";
 
 /** The answers have sentences of their own for these. */
 export const SELF_EXPLAINED: readonly ReasonKind[] = [

@@ -1,19 +1,19 @@
 /** Puts the result of one objective into words, always with the value that was measured. */
 
-import type { ObjectiveMeasurement } from "../../assessment/judgement/judge.js";
-import { selectorsText } from "../../base/failures/failure-selectors.js";
-import { partsOfName } from "../../base/failures/occurrence-names.js";
-import { METRICS } from "../../base/metrics/metric-table.js";
-import { boundText, percentText, preciseValueText, shortBoundText } from "../../base/metrics/metric-text.js";
-import { exceptionText } from "../../base/objective-subjects.js";
-import type { TopologyTerms } from "../../base/topology-terms.js";
-import { sumOf } from "../../base/units/lists.js";
-import { listText, nameText } from "../../base/words.js";
-import { DATA_METRICS, ownRunCounts } from "../../experiments/runner/objectives.js";
-import { lastingText } from "../recovery-text.js";
-import { STATE_PHRASES } from "../state-text.js";
-import { underText } from "./prose.js";
-import { closeAmountText, metricPhrase, metricTitle } from "./spread.js";
+import type { ObjectiveMeasurement } from "../../assessment/judgement/judge.ts";
+import { selectorsText } from "../../base/failures/failure-selectors.ts";
+import { partsOfName } from "../../base/failures/occurrence-names.ts";
+import { METRICS } from "../../base/metrics/metric-table.ts";
+import { boundText, percentText, preciseValueText, shortBoundText } from "../../base/metrics/metric-text.ts";
+import { exceptionText } from "../../base/objective-subjects.ts";
+import type { TopologyTerms } from "../../base/topology-terms.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import { listText, nameText } from "../../base/words.ts";
+import { DATA_METRICS, ownRunCounts } from "../../experiments/runner/objectives.ts";
+import { lastingText } from "../recovery-text.ts";
+import { STATE_PHRASES } from "../state-text.ts";
+import { underText } from "./prose.ts";
+import { closeAmountText, metricPhrase, metricTitle } from "./spread.ts";
 
 export interface ObjectiveVerdicts {
   /** One for each subject, policy and failure. */

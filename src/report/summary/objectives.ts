@@ -1,21 +1,21 @@
 /** Summarises the verdicts of each objective over all its subjects and policies. */
 
-import type { ObjectiveMeasurement } from "../../assessment/judgement/judge.js";
-import { isMissed, isTested } from "../../assessment/judgement/judge.js";
-import { judgeObjective, NO_TEST } from "../../assessment/judgement/judge-scenario.js";
-import { fails, statusOf, worseStatusFirst } from "../../assessment/label.js";
-import type { ScenarioResults } from "../../assessment/scenario-results.js";
-import { selectorsText } from "../../base/failures/failure-selectors.js";
-import { METRICS } from "../../base/metrics/metric-table.js";
-import { boundText } from "../../base/metrics/metric-text.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { sortTexts } from "../../base/units/lists.js";
-import { listText, nameText } from "../../base/words.js";
-import { failureTurnsOf } from "../../experiments/statistics/failure-runs.js";
-import type { Objective } from "../../scenario/objectives.js";
-import type { Health } from "../data/report.js";
-import { calleesText, measuredText, objectiveCells, objectiveSentence } from "./objective-text.js";
-import type { ObjectiveResult } from "./types.js";
+import type { ObjectiveMeasurement } from "../../assessment/judgement/judge.ts";
+import { isMissed, isTested } from "../../assessment/judgement/judge.ts";
+import { judgeObjective, NO_TEST } from "../../assessment/judgement/judge-scenario.ts";
+import { fails, statusOf, worseStatusFirst } from "../../assessment/label.ts";
+import type { ScenarioResults } from "../../assessment/scenario-results.ts";
+import { selectorsText } from "../../base/failures/failure-selectors.ts";
+import { METRICS } from "../../base/metrics/metric-table.ts";
+import { boundText } from "../../base/metrics/metric-text.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { sortTexts } from "../../base/units/lists.ts";
+import { listText, nameText } from "../../base/words.ts";
+import { failureTurnsOf } from "../../experiments/statistics/failure-runs.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import type { Health } from "../data/report.ts";
+import { calleesText, measuredText, objectiveCells, objectiveSentence } from "./objective-text.ts";
+import type { ObjectiveResult } from "./types.ts";
 
 /**
  * Returns one result for each objective, the missed ones first. Meeting objectives that the user did not choose

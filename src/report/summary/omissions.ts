@@ -1,11 +1,11 @@
 /** Gives an answer its label, and says so if it lacks the challenge. */
 
-import { missingChallenge, type Reason } from "../../assessment/judgement/reasons.js";
-import { type Label, labelOf } from "../../assessment/label.js";
-import { unreachable } from "../../base/assert.js";
-import { verdictOf } from "./prose.js";
-import { reasonSentence } from "./reason-text.js";
-import type { Answer } from "./types.js";
+import { missingChallenge, type Reason } from "../../assessment/judgement/reasons.ts";
+import { type Label, labelOf } from "../../assessment/label.ts";
+import { unreachable } from "../../base/assert.ts";
+import { verdictOf } from "./prose.ts";
+import { reasonSentence } from "./reason-text.ts";
+import type { Answer } from "./types.ts";
 
 /** `onlyFailure` is set if the other failures were not run. */
 export function withLabel<Result extends Answer>(

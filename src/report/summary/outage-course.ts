@@ -1,18 +1,18 @@
 /** Describes what happened around a Service's longest outage: autoscaling, a late recovery, and a further outage. */
 
-import type { ScenarioResults } from "../../assessment/scenario-results.js";
-import { rowsWithin } from "../../base/metrics/causes.js";
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { type FailureRow, outageStartUs, type SeriesTable } from "../../base/metrics/replication.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { countText, nameText } from "../../base/words.js";
-import { type RankedCause, rankCauses } from "../causes.js";
-import { incidentClause, incidentsNamed } from "../incidents.js";
-import { rowOfService, slowestFailure } from "./services.js";
-import type { PolicyResults } from "./spread.js";
-import type { ServiceRow } from "./types.js";
+import type { ScenarioResults } from "../../assessment/scenario-results.ts";
+import { rowsWithin } from "../../base/metrics/causes.ts";
+import type { ConditionRow } from "../../base/metrics/conditions.ts";
+import { type FailureRow, outageStartUs, type SeriesTable } from "../../base/metrics/replication.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { countText, nameText } from "../../base/words.ts";
+import { type RankedCause, rankCauses } from "../causes.ts";
+import { incidentClause, incidentsNamed } from "../incidents.ts";
+import { rowOfService, slowestFailure } from "./services.ts";
+import type { PolicyResults } from "./spread.ts";
+import type { ServiceRow } from "./types.ts";
 
 type Run = ScenarioResults["runs"][number];
 

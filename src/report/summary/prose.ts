@@ -1,15 +1,15 @@
 /** The sentences that the terminal and the pages both build from a summary. */
 
-import type { VerdictStatus } from "../../assessment/label.js";
-import { type Assumption, shownFileOf } from "../../base/assumption.js";
-import { percentText } from "../../base/metrics/metric-text.js";
-import { SECOND } from "../../base/units/time.js";
-import { capitalised } from "../../base/words.js";
-import type { RankedCause } from "../causes.js";
-import { soFar } from "../recovery-text.js";
-import { affectedRunsText } from "../run-counts.js";
-import type { RankedFact } from "./facts/table.js";
-import type { Headline, ObjectiveResult, Summary } from "./types.js";
+import type { VerdictStatus } from "../../assessment/label.ts";
+import { type Assumption, shownFileOf } from "../../base/assumption.ts";
+import { percentText } from "../../base/metrics/metric-text.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { capitalised } from "../../base/words.ts";
+import type { RankedCause } from "../causes.ts";
+import { soFar } from "../recovery-text.ts";
+import { affectedRunsText } from "../run-counts.ts";
+import type { RankedFact } from "./facts/table.ts";
+import type { Headline, ObjectiveResult, Summary } from "./types.ts";
 
 export const STATUS_LABELS: Readonly<Record<VerdictStatus, string>> = {
   pass: "PASS",

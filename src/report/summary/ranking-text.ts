@@ -1,13 +1,13 @@
 /** Puts a ranking into words. A sentence claims a difference only where the runs support it. */
 
-import { wholeRunMetric } from "../../base/metrics/before-failure.js";
-import { METRICS } from "../../base/metrics/metric-table.js";
-import { amountText } from "../../base/metrics/metric-text.js";
-import { isSkew } from "../../base/metrics/packing-metrics.js";
-import type { RankedRow, Ranking, Tie } from "../../base/metrics/ranking.js";
-import { sumOf } from "../../base/units/lists.js";
-import { boundsText, capitalised, listText, nameText } from "../../base/words.js";
-import { COUNT_UNITS, closeAmountText, lowerCased, metricPhrase, metricTitle } from "./spread.js";
+import { wholeRunMetric } from "../../base/metrics/before-failure.ts";
+import { METRICS } from "../../base/metrics/metric-table.ts";
+import { amountText } from "../../base/metrics/metric-text.ts";
+import { isSkew } from "../../base/metrics/packing-metrics.ts";
+import type { RankedRow, Ranking, Tie } from "../../base/metrics/ranking.ts";
+import { sumOf } from "../../base/units/lists.ts";
+import { boundsText, capitalised, listText, nameText } from "../../base/words.ts";
+import { COUNT_UNITS, closeAmountText, lowerCased, metricPhrase, metricTitle } from "./spread.ts";
 
 /** Whether the runs separate any candidate from the best, or some candidates have a value and others never do. */
 export function showsDifference({ rows }: Ranking): boolean {

@@ -3,19 +3,19 @@
  * ../plan/reason-text.ts, and a scenario in scenario-verdict.ts.
  */
 
-import { isOfPlan, type Reason } from "../../assessment/judgement/reasons.js";
-import { unreachable } from "../../base/assert.js";
-import { selectorsText } from "../../base/failures/failure-selectors.js";
-import { amountText } from "../../base/metrics/metric-text.js";
-import { secondsText } from "../../base/units/duration-text.js";
-import { capitalised, nameText, subjectText } from "../../base/words.js";
-import { doubtClause } from "../doubt-text.js";
-import { harmText } from "../phrases/harms.js";
-import { METRIC_NAMES } from "../recovery-text.js";
-import { riskClause } from "../risk-text.js";
-import { stateText } from "../states.js";
-import { whenText } from "./objective-text.js";
-import { type Sentence, withPolicy } from "./prose.js";
+import { isOfPlan, type Reason } from "../../assessment/judgement/reasons.ts";
+import { unreachable } from "../../base/assert.ts";
+import { selectorsText } from "../../base/failures/failure-selectors.ts";
+import { amountText } from "../../base/metrics/metric-text.ts";
+import { secondsText } from "../../base/units/duration-text.ts";
+import { capitalised, nameText, subjectText } from "../../base/words.ts";
+import { doubtClause } from "../doubt-text.ts";
+import { harmText } from "../phrases/harms.ts";
+import { METRIC_NAMES } from "../recovery-text.ts";
+import { riskClause } from "../risk-text.ts";
+import { stateText } from "../states.ts";
+import { whenText } from "./objective-text.ts";
+import { type Sentence, withPolicy } from "./prose.ts";
 
 export function reasonSentence(reason: Reason): string {
   return sentenceOf(reason, adviceOn(reason));

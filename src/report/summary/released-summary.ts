@@ -1,8 +1,8 @@
 /** The released form of a scenario's summary, which is the `answer` of `--json` and of the library's results. */
-import { WITH_JUDGEMENT } from "../../assessment/released-reasons.js";
-import { Conversion } from "../../base/translation.js";
-import { WITH_IMPROVEMENTS } from "../../remedies/released-questions.js";
-import type { RankedFact } from "./facts/table.js";
+import { WITH_JUDGEMENT } from "../../assessment/released-reasons.ts";
+import { Conversion } from "../../base/translation.ts";
+import { WITH_IMPROVEMENTS } from "../../remedies/released-questions.ts";
+import type { RankedFact } from "./facts/table.ts";
 
 export type ReleasedFact = Omit<RankedFact, "startsWithName" | "beyondTable">;
 

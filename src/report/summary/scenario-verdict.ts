@@ -1,45 +1,45 @@
 /** Orders the sentences of a scenario's verdict: whether the objectives are met, why it has its label, and the rest. */
 
-import { isOfPlannedClusters } from "../../assessment/choice/policies/policy-table.js";
-import type { Judgement } from "../../assessment/judgement/judge.js";
-import { hasTestedNothing, requirementsIn } from "../../assessment/judgement/judge-scenario.js";
-import { REASONS, type Reason } from "../../assessment/judgement/reasons.js";
-import { failsRequirement } from "../../assessment/judgement/required-recovery.js";
-import { requiresAnything } from "../../assessment/judgement/requirements.js";
-import { statusOf, type VerdictStatus } from "../../assessment/label.js";
-import { releasedKindOf } from "../../assessment/released-reasons.js";
-import { counted } from "../../base/text-table.js";
-import { secondsText } from "../../base/units/duration-text.js";
-import { nameText } from "../../base/words.js";
-import { DATA_METRICS } from "../../experiments/runner/objectives.js";
+import { isOfPlannedClusters } from "../../assessment/choice/policies/policy-table.ts";
+import type { Judgement } from "../../assessment/judgement/judge.ts";
+import { hasTestedNothing, requirementsIn } from "../../assessment/judgement/judge-scenario.ts";
+import { REASONS, type Reason } from "../../assessment/judgement/reasons.ts";
+import { failsRequirement } from "../../assessment/judgement/required-recovery.ts";
+import { requiresAnything } from "../../assessment/judgement/requirements.ts";
+import { statusOf, type VerdictStatus } from "../../assessment/label.ts";
+import { releasedKindOf } from "../../assessment/released-reasons.ts";
+import { counted } from "../../base/text-table.ts";
+import { secondsText } from "../../base/units/duration-text.ts";
+import { nameText } from "../../base/words.ts";
+import { DATA_METRICS } from "../../experiments/runner/objectives.ts";
 import {
   type FailureOutcome,
   REQUIREMENTS,
   type RecoveryResult,
   type RecoveryTable,
-} from "../../outages/types.js";
-import { consequenceClause } from "../doubt-text.js";
-import { failureCount } from "../failure-groups.js";
-import { isMetSoFar, soFar } from "../recovery-text.js";
-import { uncoveredSentence } from "../uncovered-text.js";
-import { OWN_CLUSTER } from "./challenge-text.js";
-import type { ComparisonAnswer } from "./comparison.js";
-import type { Topic } from "./explanation.js";
-import type { FactSources } from "./facts/fact.js";
-import type { RankedFact } from "./facts/table.js";
+} from "../../outages/types.ts";
+import { consequenceClause } from "../doubt-text.ts";
+import { failureCount } from "../failure-groups.ts";
+import { isMetSoFar, soFar } from "../recovery-text.ts";
+import { uncoveredSentence } from "../uncovered-text.ts";
+import { OWN_CLUSTER } from "./challenge-text.ts";
+import type { ComparisonAnswer } from "./comparison.ts";
+import type { Topic } from "./explanation.ts";
+import type { FactSources } from "./facts/fact.ts";
+import type { RankedFact } from "./facts/table.ts";
 import {
   concernsAny,
   firstWarning,
   SELF_EXPLAINED,
   simplificationsAmong,
   uncoveredHarms,
-} from "./named-reasons.js";
-import { untestedSentence, whenText } from "./objective-text.js";
-import { statedObjectives } from "./objectives.js";
-import { firstSentenceOf, mainCauses, verdictOf, withPolicy } from "./prose.js";
-import { reasonSentence } from "./reason-text.js";
-import type { ObjectiveResult, Summary } from "./types.js";
-import { unmodelledSentences } from "./unmodelled.js";
+} from "./named-reasons.ts";
+import { untestedSentence, whenText } from "./objective-text.ts";
+import { statedObjectives } from "./objectives.ts";
+import { firstSentenceOf, mainCauses, verdictOf, withPolicy } from "./prose.ts";
+import { reasonSentence } from "./reason-text.ts";
+import type { ObjectiveResult, Summary } from "./types.ts";
+import { unmodelledSentences } from "./unmodelled.ts";
 
 /** A sentence of the verdict. */
 interface Statement {

@@ -1,16 +1,16 @@
 /** Computes how much each Service was harmed in the median run and in the worst run. */
 
-import type { ScenarioResults } from "../../assessment/scenario-results.js";
-import { FAILED_MIN, isDown } from "../../base/metrics/down.js";
-import { recoveryIn } from "../../base/metrics/outage-ends.js";
-import type { FailureRow, RunValue, ServiceRecovery } from "../../base/metrics/replication.js";
-import { worseFirst } from "../../base/metrics/run-values.js";
-import { qualifiedName } from "../../base/metrics/subject.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { nameText } from "../../base/words.js";
-import type { Health } from "../data/report.js";
-import type { PolicyResults } from "./spread.js";
-import type { FailureHarm, ServiceRow } from "./types.js";
+import type { ScenarioResults } from "../../assessment/scenario-results.ts";
+import { FAILED_MIN, isDown } from "../../base/metrics/down.ts";
+import { recoveryIn } from "../../base/metrics/outage-ends.ts";
+import type { FailureRow, RunValue, ServiceRecovery } from "../../base/metrics/replication.ts";
+import { worseFirst } from "../../base/metrics/run-values.ts";
+import { qualifiedName } from "../../base/metrics/subject.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { nameText } from "../../base/words.ts";
+import type { Health } from "../data/report.ts";
+import type { PolicyResults } from "./spread.ts";
+import type { FailureHarm, ServiceRow } from "./types.ts";
 
 /** Returns a row for each Service with traffic, the most harmed first. */
 export function serviceRows(results: PolicyResults): ServiceRow[] {

@@ -1,18 +1,18 @@
 /** Finds the median and the worst of a metric's values, and formats them. */
 
-import { isChosen } from "../../assessment/challenge/chosen-runs.js";
-import type { MetricSummary, ScenarioResults } from "../../assessment/scenario-results.js";
-import { METRICS, type Metric } from "../../base/metrics/metric-table.js";
-import { amountText } from "../../base/metrics/metric-text.js";
-import type { MetricRef } from "../../base/metrics/ranking.js";
-import type { RunValue } from "../../base/metrics/replication.js";
-import { worseFirst } from "../../base/metrics/run-values.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { DAY, type Micros, SECOND } from "../../base/units/time.js";
-import { nameText } from "../../base/words.js";
-import { failureOfRun } from "../../experiments/statistics/failure-runs.js";
-import type { FailureOutcome } from "../../outages/types.js";
-import type { Spread } from "./types.js";
+import { isChosen } from "../../assessment/challenge/chosen-runs.ts";
+import type { MetricSummary, ScenarioResults } from "../../assessment/scenario-results.ts";
+import { METRICS, type Metric } from "../../base/metrics/metric-table.ts";
+import { amountText } from "../../base/metrics/metric-text.ts";
+import type { MetricRef } from "../../base/metrics/ranking.ts";
+import type { RunValue } from "../../base/metrics/replication.ts";
+import { worseFirst } from "../../base/metrics/run-values.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { DAY, type Micros, SECOND } from "../../base/units/time.ts";
+import { nameText } from "../../base/words.ts";
+import { failureOfRun } from "../../experiments/statistics/failure-runs.ts";
+import type { FailureOutcome } from "../../outages/types.ts";
+import type { Spread } from "./types.ts";
 
 /** The finished runs of one policy, with their metrics indexed by name. */
 export class PolicyResults {

@@ -1,16 +1,16 @@
 /** What a met objective takes for granted: that the survivors carry the load, that some pods may wait, and the settled doubts. */
 
-import { DOUBTS } from "../../assessment/doubts/table.js";
-import { isMinor, type Judgement, reliesOn } from "../../assessment/judgement/judge.js";
-import { outcomesIn, requirementsIn } from "../../assessment/judgement/judge-scenario.js";
-import { requiresAnything } from "../../assessment/judgement/requirements.js";
-import type { ScenarioResults } from "../../assessment/scenario-results.js";
-import { busyLimit, busyText, servingFractions } from "../../assessment/simplifications/busy-limit.js";
-import { fieldOf } from "../../assessment/simplifications/table.js";
-import type { Assumption } from "../../base/assumption.js";
-import { SECOND } from "../../base/units/time.js";
-import { listText, nameText } from "../../base/words.js";
-import type { FactSources } from "./facts/fact.js";
+import { DOUBTS } from "../../assessment/doubts/table.ts";
+import { isMinor, type Judgement, reliesOn } from "../../assessment/judgement/judge.ts";
+import { outcomesIn, requirementsIn } from "../../assessment/judgement/judge-scenario.ts";
+import { requiresAnything } from "../../assessment/judgement/requirements.ts";
+import type { ScenarioResults } from "../../assessment/scenario-results.ts";
+import { busyLimit, busyText, servingFractions } from "../../assessment/simplifications/busy-limit.ts";
+import { fieldOf } from "../../assessment/simplifications/table.ts";
+import type { Assumption } from "../../base/assumption.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { listText, nameText } from "../../base/words.ts";
+import type { FactSources } from "./facts/fact.ts";
 
 /** `covered` has the results of each policy under each covered failure. */
 export function stateAssumptions(

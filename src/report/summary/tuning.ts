@@ -1,22 +1,22 @@
 /** Says whether the winner of a study that tunes the scheduler held on new seeds, and whether it can be deployed. */
-import type { VariantChoice } from "../../assessment/choice/variants/variant-choice.js";
-import { isDeployable } from "../../assessment/choice/variants/variant-reliability.js";
-import type { Ranking } from "../../base/metrics/ranking.js";
-import { capitalised, listText } from "../../base/words.js";
-import { TUNED_FILE } from "../../experiments/results/tuned-file.js";
-import type { Confirmation, LessSafe, Tuning } from "../../experiments/results/tuning.js";
-import type { PendingRisk } from "../../experiments/statistics/placed-work.js";
-import type { ExportedPolicy } from "../../scenario/scheduler-export.js";
-import { differenceText } from "../terminal/estimates.js";
-import { untriedSentence, weaknessClause } from "./challenge-text.js";
+import type { VariantChoice } from "../../assessment/choice/variants/variant-choice.ts";
+import { isDeployable } from "../../assessment/choice/variants/variant-reliability.ts";
+import type { Ranking } from "../../base/metrics/ranking.ts";
+import { capitalised, listText } from "../../base/words.ts";
+import { TUNED_FILE } from "../../experiments/results/tuned-file.ts";
+import type { Confirmation, LessSafe, Tuning } from "../../experiments/results/tuning.ts";
+import type { PendingRisk } from "../../experiments/statistics/placed-work.ts";
+import type { ExportedPolicy } from "../../scenario/scheduler-export.ts";
+import { differenceText } from "../terminal/estimates.ts";
+import { untriedSentence, weaknessClause } from "./challenge-text.ts";
 import {
   clairvoyantSentence,
   meanText,
   riskSentence,
   slowerSentence,
   unfairSentence,
-} from "./choice-text.js";
-import { phraseOf } from "./ranking-text.js";
+} from "./choice-text.ts";
+import { phraseOf } from "./ranking-text.ts";
 
 export function tuningSentences(tuning: Tuning, choice: VariantChoice): string[] {
   switch (tuning.outcome) {

@@ -3,26 +3,26 @@
  * all render this one object. Numbers are in the unit of their metric.
  */
 
-import type { ReportedFindings } from "../../assessment/challenge/reported-risks.js";
-import type { WitnessFile } from "../../assessment/challenge/risks.js";
-import type { PolicyChoice } from "../../assessment/choice/policies/policy-choice.js";
-import type { PolicyTable } from "../../assessment/choice/policies/policy-table.js";
-import type { Judgement } from "../../assessment/judgement/judge.js";
-import type { VerdictStatus } from "../../assessment/label.js";
-import type { Margins } from "../../assessment/margins/types.js";
-import type { Assumption } from "../../base/assumption.js";
-import type { RunState } from "../../base/metrics/cluster-state.js";
-import type { MetricRef, Ranking } from "../../base/metrics/ranking.js";
-import type { RunValue } from "../../base/metrics/replication.js";
-import type { UnmodelledRecord } from "../../base/released-problems.js";
-import type { TopologyTerms } from "../../base/topology-terms.js";
-import type { OutageStage } from "../../outages/diagnosis/stages.js";
-import type { RecoveryTable } from "../../outages/types.js";
-import type { Improvements } from "../../remedies/improvements/types.js";
-import type { Objective } from "../../scenario/objectives.js";
-import type { RankedCause } from "../causes.js";
-import type { ExplainedState } from "../states.js";
-import type { RankedFact } from "./facts/table.js";
+import type { ReportedFindings } from "../../assessment/challenge/reported-risks.ts";
+import type { WitnessFile } from "../../assessment/challenge/risks.ts";
+import type { PolicyChoice } from "../../assessment/choice/policies/policy-choice.ts";
+import type { PolicyTable } from "../../assessment/choice/policies/policy-table.ts";
+import type { Judgement } from "../../assessment/judgement/judge.ts";
+import type { VerdictStatus } from "../../assessment/label.ts";
+import type { Margins } from "../../assessment/margins/types.ts";
+import type { Assumption } from "../../base/assumption.ts";
+import type { RunState } from "../../base/metrics/cluster-state.ts";
+import type { MetricRef, Ranking } from "../../base/metrics/ranking.ts";
+import type { RunValue } from "../../base/metrics/replication.ts";
+import type { UnmodelledRecord } from "../../base/released-problems.ts";
+import type { TopologyTerms } from "../../base/topology-terms.ts";
+import type { OutageStage } from "../../outages/diagnosis/stages.ts";
+import type { RecoveryTable } from "../../outages/types.ts";
+import type { Improvements } from "../../remedies/improvements/types.ts";
+import type { Objective } from "../../scenario/objectives.ts";
+import type { RankedCause } from "../causes.ts";
+import type { ExplainedState } from "../states.ts";
+import type { RankedFact } from "./facts/table.ts";
 
 export interface Headline {
   readonly status: VerdictStatus;

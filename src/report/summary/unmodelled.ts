@@ -1,9 +1,9 @@
 /** Qualifies an answer whose input was not simulated completely. Each function takes the problems with `isUnmodelled`. */
-import { type Problem, topicsText, withoutFolder } from "../../base/problem.js";
-import { unmodelledRecord } from "../../base/released-problems.js";
-import { capitalised } from "../../base/words.js";
-import { verdictOf } from "./prose.js";
-import type { Answer } from "./types.js";
+import { type Problem, topicsText, withoutFolder } from "../../base/problem.ts";
+import { unmodelledRecord } from "../../base/released-problems.ts";
+import { capitalised } from "../../base/words.ts";
+import { verdictOf } from "./prose.ts";
+import type { Answer } from "./types.ts";
 
 /** The verdict names this many problems. The warnings on the standard error name all of them. */
 const NAMED_MAX = 2;

@@ -1,19 +1,19 @@
 /** The answers of the experiments that compare variants: a Study, an EtcdStudy and a comparison of layouts. */
 
-import { isMissedIn } from "../../assessment/choice/layouts/layout-judgement.js";
-import { rankLayouts } from "../../assessment/choice/layouts/layout-ranking.js";
-import type { LayoutsView } from "../../assessment/choice/layouts/layouts-view.js";
-import type { VariantChoice } from "../../assessment/choice/variants/variant-choice.js";
-import { isDeployable, withoutTie } from "../../assessment/choice/variants/variant-reliability.js";
-import type { Judgement } from "../../assessment/judgement/judge.js";
-import type { Reason, ReasonKind } from "../../assessment/judgement/reasons.js";
-import { fails, partialFailLabel, statusOf } from "../../assessment/label.js";
-import type { Ranking, Rival } from "../../base/metrics/ranking.js";
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import { listText } from "../../base/words.js";
-import type { StudyHead } from "../../experiments/results/study-tables.js";
-import type { Tuning } from "../../experiments/results/tuning.js";
-import { calleeOutagesSentence } from "../uncovered-text.js";
+import { isMissedIn } from "../../assessment/choice/layouts/layout-judgement.ts";
+import { rankLayouts } from "../../assessment/choice/layouts/layout-ranking.ts";
+import type { LayoutsView } from "../../assessment/choice/layouts/layouts-view.ts";
+import type { VariantChoice } from "../../assessment/choice/variants/variant-choice.ts";
+import { isDeployable, withoutTie } from "../../assessment/choice/variants/variant-reliability.ts";
+import type { Judgement } from "../../assessment/judgement/judge.ts";
+import type { Reason, ReasonKind } from "../../assessment/judgement/reasons.ts";
+import { fails, partialFailLabel, statusOf } from "../../assessment/label.ts";
+import type { Ranking, Rival } from "../../base/metrics/ranking.ts";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import { listText } from "../../base/words.ts";
+import type { StudyHead } from "../../experiments/results/study-tables.ts";
+import type { Tuning } from "../../experiments/results/tuning.ts";
+import { calleeOutagesSentence } from "../uncovered-text.ts";
 import {
   adviceVerb,
   alternativesText,
@@ -26,14 +26,14 @@ import {
   slowerSentence,
   TESTED,
   unfairSentence,
-} from "./choice-text.js";
-import { layoutSentences } from "./layouts.js";
-import { warningSentences } from "./named-reasons.js";
-import { verdictOf } from "./prose.js";
-import { phraseOf, rankingSentences } from "./ranking-text.js";
-import { reasonSentence } from "./reason-text.js";
-import { lessSafeSentence, tuningSentences } from "./tuning.js";
-import type { Answer } from "./types.js";
+} from "./choice-text.ts";
+import { layoutSentences } from "./layouts.ts";
+import { warningSentences } from "./named-reasons.ts";
+import { verdictOf } from "./prose.ts";
+import { phraseOf, rankingSentences } from "./ranking-text.ts";
+import { reasonSentence } from "./reason-text.ts";
+import { lessSafeSentence, tuningSentences } from "./tuning.ts";
+import type { Answer } from "./types.ts";
 
 export const LEAST_FAVOURABLE_SENTENCE = "Each figure is a mean under the least favourable circumstances.";
 export const WORST_FAILURE_SENTENCE = "Each figure is a mean under the variant's worst failure.";

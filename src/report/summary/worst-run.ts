@@ -1,16 +1,16 @@
 /** Chooses the run that most deserves a closer look. */
 
-import { METRICS } from "../../base/metrics/metric-table.js";
-import { amountText, requestsText } from "../../base/metrics/metric-text.js";
-import type { MetricRef } from "../../base/metrics/ranking.js";
-import { type FailureRow, outageStartUs } from "../../base/metrics/replication.js";
-import { worseFirst } from "../../base/metrics/run-values.js";
-import { SECOND } from "../../base/units/time.js";
-import { stagesOf } from "../../outages/diagnosis/stages.js";
-import { STAGE_ENDS } from "../phrases/stages.js";
-import { isHarmed, isUnrecovered, moreHarmedFirst, rowOfService, slowestFailure } from "./services.js";
-import { lowerCased, metricTitle, type PolicyResults, runValueText } from "./spread.js";
-import type { ServiceRow, WorstRun } from "./types.js";
+import { METRICS } from "../../base/metrics/metric-table.ts";
+import { amountText, requestsText } from "../../base/metrics/metric-text.ts";
+import type { MetricRef } from "../../base/metrics/ranking.ts";
+import { type FailureRow, outageStartUs } from "../../base/metrics/replication.ts";
+import { worseFirst } from "../../base/metrics/run-values.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { stagesOf } from "../../outages/diagnosis/stages.ts";
+import { STAGE_ENDS } from "../phrases/stages.ts";
+import { isHarmed, isUnrecovered, moreHarmedFirst, rowOfService, slowestFailure } from "./services.ts";
+import { lowerCased, metricTitle, type PolicyResults, runValueText } from "./spread.ts";
+import type { ServiceRow, WorstRun } from "./types.ts";
 
 export interface PolicyHarm {
   readonly results: PolicyResults;

@@ -1,8 +1,8 @@
 /** Formats the output of `seatrial addresses`: the capacity and usage of a scenario's IP address ranges. */
 
-import { listLines, tableLines } from "../../base/text-table.js";
-import type { AddressUseRow } from "../../cluster/container-network/rules/addresses/needs.js";
-import type { AddressUsage } from "../../snapshot/queries/addresses.js";
+import { listLines, tableLines } from "../../base/text-table.ts";
+import type { AddressUseRow } from "../../cluster/container-network/rules/addresses/needs.ts";
+import type { AddressUsage } from "../../snapshot/queries/addresses.ts";
 
 const LABELS: Readonly<Record<AddressUseRow["what"], string>> = {
   nodes: "nodes",

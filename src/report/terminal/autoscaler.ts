@@ -1,10 +1,10 @@
 /** Formats a node autoscaler's dry run: what it would launch, which nodes would go, and why the others stay. */
 
-import { counted } from "../../base/text-table.js";
-import { capitalised, listText } from "../../base/words.js";
-import { AUTOSCALER_NAMES } from "../../cluster/autoscaling/rules/verdicts.js";
-import type { DryRun, NewNodes, Removal } from "../../snapshot/queries/autoscaler/types.js";
-import { proseWidth, wrapped } from "./wrap.js";
+import { counted } from "../../base/text-table.ts";
+import { capitalised, listText } from "../../base/words.ts";
+import { AUTOSCALER_NAMES } from "../../cluster/autoscaling/rules/verdicts.ts";
+import type { DryRun, NewNodes, Removal } from "../../snapshot/queries/autoscaler/types.ts";
+import { proseWidth, wrapped } from "./wrap.ts";
 
 export function dryRunText(run: DryRun, width: number): string {
   const { by, launches, fitting, refused, removals, stays, assumptions } = run;

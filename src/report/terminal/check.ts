@@ -1,20 +1,20 @@
-import type { VerdictStatus } from "../../assessment/label.js";
-import type { Severity } from "../../base/check/result.js";
-import { type CheckReview, productionOf, type ReviewedFinding } from "../../base/check/review.js";
-import { withProgram } from "../../base/command-line.js";
-import { listText, nameText } from "../../base/words.js";
-import { ENVIRONMENTS_TITLE, environmentTexts } from "../check/environments.js";
-import { gateText } from "../check/gate.js";
-import { briefText, type FindingGroup, groupFindings, shortened } from "../check/groups.js";
-import { choiceText, environmentsText } from "../check/production.js";
-import { isTable, tableTitle } from "../check/single-replicas.js";
+import type { VerdictStatus } from "../../assessment/label.ts";
+import type { Severity } from "../../base/check/result.ts";
+import { type CheckReview, productionOf, type ReviewedFinding } from "../../base/check/review.ts";
+import { withProgram } from "../../base/command-line.ts";
+import { listText, nameText } from "../../base/words.ts";
+import { ENVIRONMENTS_TITLE, environmentTexts } from "../check/environments.ts";
+import { gateText } from "../check/gate.ts";
+import { briefText, type FindingGroup, groupFindings, shortened } from "../check/groups.ts";
+import { choiceText, environmentsText } from "../check/production.ts";
+import { isTable, tableTitle } from "../check/single-replicas.ts";
 import {
   GAPS_TITLE,
   HARMLESS_TITLE,
   LOST_TITLE,
   uncheckedParts,
   uncheckedTexts,
-} from "../check/unchecked.js";
+} from "../check/unchecked.ts";
 import {
   ADD_ONS_TITLE,
   acceptedTexts,
@@ -30,10 +30,10 @@ import {
   lostTexts,
   NEWLY_ACCEPTED_TITLE,
   ruleText,
-} from "../check/words.js";
-import { sharedFixText, singleReplicaRows } from "./single-replicas.js";
-import { joinedSections, type Line, labelledLines, type Span, type Style, styledLines } from "./styles.js";
-import { commandLines, proseWidth, wrapped } from "./wrap.js";
+} from "../check/words.ts";
+import { sharedFixText, singleReplicaRows } from "./single-replicas.ts";
+import { joinedSections, type Line, labelledLines, type Span, type Style, styledLines } from "./styles.ts";
+import { commandLines, proseWidth, wrapped } from "./wrap.ts";
 
 const SEVERITY_STYLES: Readonly<Record<Severity, Style>> = {
   critical: "bad",

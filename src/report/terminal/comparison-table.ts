@@ -1,12 +1,12 @@
 /** Draws the table of a comparison. Columns that do not fit continue in a second block, so none depends on the width. */
 
-import { present } from "../../base/assert.js";
-import { counted } from "../../base/text-table.js";
-import { markedNames, markedText, tableNotes } from "../comparison/marks.js";
-import type { ComparisonColumn, ComparisonTable } from "../comparison/types.js";
-import { type Section, whole } from "./screen.js";
-import { joinedSections, type Line, styledLines } from "./styles.js";
-import { columnBlocks, proseWidth, wrapped } from "./wrap.js";
+import { present } from "../../base/assert.ts";
+import { counted } from "../../base/text-table.ts";
+import { markedNames, markedText, tableNotes } from "../comparison/marks.ts";
+import type { ComparisonColumn, ComparisonTable } from "../comparison/types.ts";
+import { type Section, whole } from "./screen.ts";
+import { joinedSections, type Line, styledLines } from "./styles.ts";
+import { columnBlocks, proseWidth, wrapped } from "./wrap.ts";
 
 /** The ranks of the successive rows, apart from those that are kept anyway. The last is that of all further rows. */
 const ROW_RANKS = [0, 0, 1, 1, 1, 1, 3, 3, 3, 3, 7];

@@ -3,17 +3,17 @@
  * leaves out rows, notes and assumptions by their ranks until it fits. `--details` is the same screen uncut.
  */
 
-import { withProgram } from "../../base/command-line.js";
-import { displayed } from "../../base/display-names.js";
-import { counted } from "../../base/text-table.js";
-import { widthOf } from "../../base/text-width.js";
-import type { ComparisonNote, ComparisonView } from "../comparison/types.js";
-import { REPORT_FILE } from "../report-file-name.js";
-import { comparisonTableSection } from "./comparison-table.js";
-import { FIRST_SCREEN_LINES, fittedLines, growing, type Section, whole } from "./screen.js";
-import { type Line, styledLines } from "./styles.js";
-import { verdictLines } from "./summary.js";
-import { commandLines, headedBlocks, proseLines, proseWidth, wrapped } from "./wrap.js";
+import { withProgram } from "../../base/command-line.ts";
+import { displayed } from "../../base/display-names.ts";
+import { counted } from "../../base/text-table.ts";
+import { widthOf } from "../../base/text-width.ts";
+import type { ComparisonNote, ComparisonView } from "../comparison/types.ts";
+import { REPORT_FILE } from "../report-file-name.ts";
+import { comparisonTableSection } from "./comparison-table.ts";
+import { FIRST_SCREEN_LINES, fittedLines, growing, type Section, whole } from "./screen.ts";
+import { type Line, styledLines } from "./styles.ts";
+import { verdictLines } from "./summary.ts";
+import { commandLines, headedBlocks, proseLines, proseWidth, wrapped } from "./wrap.ts";
 
 export interface ComparisonLayout {
   readonly width: number;

@@ -1,9 +1,9 @@
 /** Prints the timeline of a disaster, the way back, and what the disaster leaves behind. */
-import type { FailureOutcome } from "../../outages/types.js";
-import { type CourseTable, recoveryCourse, wayBackCourse, withCourses } from "../course-text.js";
-import type { Section } from "./screen.js";
-import { type Line, styledLines } from "./styles.js";
-import { wrapped } from "./wrap.js";
+import type { FailureOutcome } from "../../outages/types.ts";
+import { type CourseTable, recoveryCourse, wayBackCourse, withCourses } from "../course-text.ts";
+import type { Section } from "./screen.ts";
+import { type Line, styledLines } from "./styles.ts";
+import { wrapped } from "./wrap.ts";
 
 /** The numbers of rows that the timeline can have, with their ranks. */
 const FORMS = [

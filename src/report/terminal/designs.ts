@@ -1,18 +1,18 @@
 /** The terminal output of `seatrial plan --layouts`: the comparison, what each objective costs, and the changes. */
 
-import { isRefuted } from "../../assessment/plan/refutation.js";
-import { fittedTableLines } from "../../base/text-table.js";
-import type { ChosenDesign, DesignPlan } from "../../capacity/designs/plan-designs.js";
-import { PLAN_FILES } from "../../capacity/plan-folder.js";
-import { designsComparison } from "../comparison/designs.js";
-import { chosenOpening, designAnswer } from "../designs/answer.js";
-import { designChangeText } from "../designs/changes.js";
-import { comparisonLines } from "./comparison.js";
-import { noteSection, paragraphLines, WIDTH } from "./plan.js";
-import { growing, SCREEN_LINES, whole } from "./screen.js";
-import type { Line } from "./styles.js";
-import { verdictLines } from "./summary.js";
-import { wrapped } from "./wrap.js";
+import { isRefuted } from "../../assessment/plan/refutation.ts";
+import { fittedTableLines } from "../../base/text-table.ts";
+import type { ChosenDesign, DesignPlan } from "../../capacity/designs/plan-designs.ts";
+import { PLAN_FILES } from "../../capacity/plan-folder.ts";
+import { designsComparison } from "../comparison/designs.ts";
+import { chosenOpening, designAnswer } from "../designs/answer.ts";
+import { designChangeText } from "../designs/changes.ts";
+import { comparisonLines } from "./comparison.ts";
+import { noteSection, paragraphLines, WIDTH } from "./plan.ts";
+import { growing, SCREEN_LINES, whole } from "./screen.ts";
+import type { Line } from "./styles.ts";
+import { verdictLines } from "./summary.ts";
+import { wrapped } from "./wrap.ts";
 
 /** The ranks of the successive items of each section. The report has what does not fit. */
 const RANKS = {

@@ -1,25 +1,25 @@
 /** Prints what `--details` adds to the first screen of a run, between its next step and its files. A comparison takes a part of it. */
 
-import { placeholderSentences } from "../../base/assumption.js";
-import { withProgram } from "../../base/command-line.js";
-import { displayed } from "../../base/display-names.js";
-import { unmodelledIn } from "../../base/released-problems.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { SECOND } from "../../base/units/time.js";
-import { withCourses } from "../course-text.js";
-import { shownStages } from "../phrases/stages.js";
-import { chosenRunClause } from "../state-text.js";
-import { baselineDetails, type DetailItem, furtherDetails } from "../summary/details.js";
-import { assumptionTexts, underText } from "../summary/prose.js";
-import type { Summary } from "../summary/types.js";
-import { unmodelledSentences } from "../summary/unmodelled.js";
-import { allCourseLines } from "./course.js";
-import type { ScreenLayout } from "./first-screen.js";
-import { improvementLines } from "./improvements.js";
-import { recoverySection } from "./recovery.js";
-import { replayLines } from "./risks.js";
-import { type Line, plainText, styledLines } from "./styles.js";
-import { commandLines, proseLines, proseWidth, wrapped } from "./wrap.js";
+import { placeholderSentences } from "../../base/assumption.ts";
+import { withProgram } from "../../base/command-line.ts";
+import { displayed } from "../../base/display-names.ts";
+import { unmodelledIn } from "../../base/released-problems.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { withCourses } from "../course-text.ts";
+import { shownStages } from "../phrases/stages.ts";
+import { chosenRunClause } from "../state-text.ts";
+import { baselineDetails, type DetailItem, furtherDetails } from "../summary/details.ts";
+import { assumptionTexts, underText } from "../summary/prose.ts";
+import type { Summary } from "../summary/types.ts";
+import { unmodelledSentences } from "../summary/unmodelled.ts";
+import { allCourseLines } from "./course.ts";
+import type { ScreenLayout } from "./first-screen.ts";
+import { improvementLines } from "./improvements.ts";
+import { recoverySection } from "./recovery.ts";
+import { replayLines } from "./risks.ts";
+import { type Line, plainText, styledLines } from "./styles.ts";
+import { commandLines, proseLines, proseWidth, wrapped } from "./wrap.ts";
 
 /** `above` is the screen so far, none of which is repeated. */
 export function detailParagraphs(summary: Summary, layout: ScreenLayout, above: readonly Line[]): Line[][] {

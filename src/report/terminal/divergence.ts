@@ -1,9 +1,9 @@
 /** Describes the first scheduling decision on which two policies differ, with the scores behind it. */
 
-import { counted, tableLines } from "../../base/text-table.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { MILLISECOND } from "../../base/units/time.js";
-import type { Divergence, DivergenceSide, NodeScore } from "../../outages/divergence.js";
+import { counted, tableLines } from "../../base/text-table.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { MILLISECOND } from "../../base/units/time.ts";
+import type { Divergence, DivergenceSide, NodeScore } from "../../outages/divergence.ts";
 
 /** The number of top-scoring nodes shown for each policy. */
 const NODES_SHOWN = 3;

@@ -1,11 +1,11 @@
 /** The terminal output of `seatrial drill`. */
 
-import { statusOf } from "../../assessment/label.js";
-import { tableLines } from "../../base/text-table.js";
-import { countText, listText } from "../../base/words.js";
-import { type ComparedStage, differences } from "../../drill/compare.js";
-import { isClusterStage } from "../../drill/stages.js";
-import type { DrillComparison } from "../../drill/types.js";
+import { statusOf } from "../../assessment/label.ts";
+import { tableLines } from "../../base/text-table.ts";
+import { countText, listText } from "../../base/words.ts";
+import { type ComparedStage, differences } from "../../drill/compare.ts";
+import { isClusterStage } from "../../drill/stages.ts";
+import type { DrillComparison } from "../../drill/types.ts";
 import {
   jointNotes,
   missParts,
@@ -13,13 +13,13 @@ import {
   stageCells,
   unexplainedTexts,
   verdictSentences,
-} from "../drill/comparison.js";
-import { endlessText, modelVerdict, type Sheet, timeText } from "../drill/sheet.js";
-import { verdictOf } from "../summary/prose.js";
-import { fittedLines, growing, SCREEN_LINES, type Section, whole } from "./screen.js";
-import type { Line } from "./styles.js";
-import { verdictLines } from "./summary.js";
-import { proseLines, proseWidth, wrapped } from "./wrap.js";
+} from "../drill/comparison.ts";
+import { endlessText, modelVerdict, type Sheet, timeText } from "../drill/sheet.ts";
+import { verdictOf } from "../summary/prose.ts";
+import { fittedLines, growing, SCREEN_LINES, type Section, whole } from "./screen.ts";
+import type { Line } from "./styles.ts";
+import { verdictLines } from "./summary.ts";
+import { proseLines, proseWidth, wrapped } from "./wrap.ts";
 
 export interface DrillView {
   readonly width: number;

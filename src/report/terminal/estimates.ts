@@ -3,18 +3,18 @@
  * interval supports. An interval that would pass the metric's bounds is shown by its ends instead.
  */
 
-import { timeUnitUs } from "../../base/metrics/metric-text.js";
-import { infiniteText, untilRepairText } from "../../base/metrics/run-values.js";
+import { timeUnitUs } from "../../base/metrics/metric-text.ts";
+import { infiniteText, untilRepairText } from "../../base/metrics/run-values.ts";
 import {
   type Bounded,
   cutDifference,
   cutInterval,
   type ValueRange,
-} from "../../base/metrics/value-bounds.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { MILLISECOND, SECOND } from "../../base/units/time.js";
-import type { Difference } from "../../experiments/statistics/statistics.js";
-import type { SummaryRow } from "../../experiments/statistics/summary.js";
+} from "../../base/metrics/value-bounds.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { MILLISECOND, SECOND } from "../../base/units/time.ts";
+import type { Difference } from "../../experiments/statistics/statistics.ts";
+import type { SummaryRow } from "../../experiments/statistics/summary.ts";
 
 /** Shown in place of a missing value. */
 export const NONE = "–";

@@ -1,20 +1,20 @@
 /** The terminal output of an EtcdStudy. `--details` adds each variant, each client, and a plot of the usual trade-off. */
 
-import { fittedTableLines } from "../../base/text-table.js";
-import { HOUR } from "../../base/units/time.js";
-import { nameText } from "../../base/words.js";
-import type { VariantVerdict } from "../../experiments/execution/kind.js";
-import type { EtcdExperimentResult } from "../../experiments/results/etcd-result.js";
-import { etcdComparison, etcdVariantTable } from "../comparison/etcd.js";
-import type { EtcdDetails } from "../experiment-details.js";
-import { closeAmountText } from "../summary/spread.js";
-import { SummaryIndex } from "../summary-index.js";
-import { type ComparisonLayout, comparisonLines } from "./comparison.js";
-import { comparisonTableSection } from "./comparison-table.js";
-import { NONE } from "./estimates.js";
-import { plotLines } from "./plot.js";
-import type { Line } from "./styles.js";
-import { wrapped } from "./wrap.js";
+import { fittedTableLines } from "../../base/text-table.ts";
+import { HOUR } from "../../base/units/time.ts";
+import { nameText } from "../../base/words.ts";
+import type { VariantVerdict } from "../../experiments/execution/kind.ts";
+import type { EtcdExperimentResult } from "../../experiments/results/etcd-result.ts";
+import { etcdComparison, etcdVariantTable } from "../comparison/etcd.ts";
+import type { EtcdDetails } from "../experiment-details.ts";
+import { closeAmountText } from "../summary/spread.ts";
+import { SummaryIndex } from "../summary-index.ts";
+import { type ComparisonLayout, comparisonLines } from "./comparison.ts";
+import { comparisonTableSection } from "./comparison-table.ts";
+import { NONE } from "./estimates.ts";
+import { plotLines } from "./plot.ts";
+import type { Line } from "./styles.ts";
+import { wrapped } from "./wrap.ts";
 
 export function etcdLines(
   details: EtcdDetails,

@@ -1,14 +1,14 @@
 /** Formats the output of `seatrial explain` as text and as JSON. */
 
-import { faultText } from "../../kube/api/pod-faults.js";
-import { describeChanges } from "../../snapshot/change-text.js";
-import { type Explanation, eventNote } from "../../snapshot/explain.js";
-import { explanationText } from "../../snapshot/explanation-text.js";
-import type { ExplainedSnapshot } from "../../snapshot/queries/explain-snapshot.js";
-import { shortened } from "../check/groups.js";
-import { dryRunText } from "./autoscaler.js";
-import { admittedBlocks, waitingBlocks } from "./queues.js";
-import { versionLine } from "./version.js";
+import { faultText } from "../../kube/api/pod-faults.ts";
+import { describeChanges } from "../../snapshot/change-text.ts";
+import { type Explanation, eventNote } from "../../snapshot/explain.ts";
+import { explanationText } from "../../snapshot/explanation-text.ts";
+import type { ExplainedSnapshot } from "../../snapshot/queries/explain-snapshot.ts";
+import { shortened } from "../check/groups.ts";
+import { dryRunText } from "./autoscaler.ts";
+import { admittedBlocks, waitingBlocks } from "./queues.ts";
+import { versionLine } from "./version.ts";
 
 const BROKEN_MAX = 20;
 

@@ -5,29 +5,29 @@
  * `--details` is the same screen uncut. It continues after the next step with what the screen has no part for (details.ts).
  */
 
-import { REQUEST_METRICS } from "../../assessment/judgement/requirements.js";
-import { nameText } from "../../base/words.js";
-import { marginRows } from "../margin-text.js";
-import { assumedSentences, stepTexts } from "../summary/closing-text.js";
-import { hasFurtherReasons } from "../summary/details.js";
-import { unstated, verdictOf } from "../summary/prose.js";
-import { isHarmed } from "../summary/services.js";
-import type { Summary } from "../summary/types.js";
-import { loadSentences } from "../survivor-text.js";
-import { uncoveredNotes } from "../uncovered-text.js";
-import { allCourseLines, courseSection, wayBackLines } from "./course.js";
-import { allAssumptionLines, detailParagraphs } from "./details.js";
-import { improvementLines } from "./improvements.js";
-import { marginSection } from "./margins.js";
-import { objectiveSection, spareLines } from "./objectives.js";
-import { recoverySection } from "./recovery.js";
-import { replayLines } from "./risks.js";
-import { FIRST_SCREEN_LINES, fittedLines, growing, type Paragraph, type Section, whole } from "./screen.js";
-import { solutionSections } from "./solution.js";
-import { joinedSections, type Line, labelledLines, styledLines } from "./styles.js";
-import { verdictLines } from "./summary.js";
-import { keyNumberLines, serviceLines } from "./summary-tables.js";
-import { proseLines, proseWidth, wrapped } from "./wrap.js";
+import { REQUEST_METRICS } from "../../assessment/judgement/requirements.ts";
+import { nameText } from "../../base/words.ts";
+import { marginRows } from "../margin-text.ts";
+import { assumedSentences, stepTexts } from "../summary/closing-text.ts";
+import { hasFurtherReasons } from "../summary/details.ts";
+import { unstated, verdictOf } from "../summary/prose.ts";
+import { isHarmed } from "../summary/services.ts";
+import type { Summary } from "../summary/types.ts";
+import { loadSentences } from "../survivor-text.ts";
+import { uncoveredNotes } from "../uncovered-text.ts";
+import { allCourseLines, courseSection, wayBackLines } from "./course.ts";
+import { allAssumptionLines, detailParagraphs } from "./details.ts";
+import { improvementLines } from "./improvements.ts";
+import { marginSection } from "./margins.ts";
+import { objectiveSection, spareLines } from "./objectives.ts";
+import { recoverySection } from "./recovery.ts";
+import { replayLines } from "./risks.ts";
+import { FIRST_SCREEN_LINES, fittedLines, growing, type Paragraph, type Section, whole } from "./screen.ts";
+import { solutionSections } from "./solution.ts";
+import { joinedSections, type Line, labelledLines, styledLines } from "./styles.ts";
+import { verdictLines } from "./summary.ts";
+import { keyNumberLines, serviceLines } from "./summary-tables.ts";
+import { proseLines, proseWidth, wrapped } from "./wrap.ts";
 
 export interface ScreenLayout {
   readonly width: number;

@@ -1,12 +1,12 @@
 /** What `seatrial check --fix` and `--diff` say about the fixes that they have applied or left out. */
-import type { Finding, Fix } from "../../base/check/result.js";
-import { qualifiedName } from "../../base/metrics/subject.js";
-import { counted } from "../../base/text-table.js";
-import { listText } from "../../base/words.js";
-import { locationText } from "../check/words.js";
-import { listLines } from "./check.js";
-import { joinedSections, type Line } from "./styles.js";
-import { proseWidth, wrapped } from "./wrap.js";
+import type { Finding, Fix } from "../../base/check/result.ts";
+import { qualifiedName } from "../../base/metrics/subject.ts";
+import { counted } from "../../base/text-table.ts";
+import { listText } from "../../base/words.ts";
+import { locationText } from "../check/words.ts";
+import { listLines } from "./check.ts";
+import { joinedSections, type Line } from "./styles.ts";
+import { proseWidth, wrapped } from "./wrap.ts";
 
 export interface EditedFiles {
   readonly files: readonly string[];

@@ -1,9 +1,9 @@
 /** The output of `schedule --fit`: how many more pods fit, and on which nodes. */
 
-import { omitReasons } from "../../base/metrics/pending-reasons.js";
-import { counted, listLines } from "../../base/text-table.js";
-import type { Headroom } from "../../snapshot/headroom.js";
-import { constraintsOf } from "../phrases/constraints.js";
+import { omitReasons } from "../../base/metrics/pending-reasons.ts";
+import { counted, listLines } from "../../base/text-table.ts";
+import type { Headroom } from "../../snapshot/headroom.ts";
+import { constraintsOf } from "../phrases/constraints.ts";
 
 /** The maximum number of nodes to list. The output gives only the number of the rest. */
 const NODES_SHOWN = 20;

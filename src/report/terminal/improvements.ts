@@ -1,12 +1,12 @@
 /** Prints the changes that `--try-fixes` has simulated. */
 
-import { cutToWidth } from "../../base/text-width.js";
-import { capitalised } from "../../base/words.js";
-import type { Improvement, Improvements } from "../../remedies/improvements/types.js";
-import { effectText, improvementText, remainderTexts, triedText, unfixedText } from "../improvement-text.js";
-import { allLeftOutLines, leftOutSection } from "./solution.js";
-import { type Line, labelledLines, styledLines } from "./styles.js";
-import { proseWidth, wrapped } from "./wrap.js";
+import { cutToWidth } from "../../base/text-width.ts";
+import { capitalised } from "../../base/words.ts";
+import type { Improvement, Improvements } from "../../remedies/improvements/types.ts";
+import { effectText, improvementText, remainderTexts, triedText, unfixedText } from "../improvement-text.ts";
+import { allLeftOutLines, leftOutSection } from "./solution.ts";
+import { type Line, labelledLines, styledLines } from "./styles.ts";
+import { proseWidth, wrapped } from "./wrap.ts";
 
 /** The lines below the heading, without `showAll`. */
 const LINES_MAX = 5;

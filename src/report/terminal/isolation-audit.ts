@@ -1,9 +1,9 @@
 /** Formats the output of `seatrial isolation check`: the isolation rules that a cluster snapshot violates. */
 
-import { counted, listLines, tableLines } from "../../base/text-table.js";
-import { termFor } from "../../base/topology-terms.js";
-import { DOMAINS } from "../../cluster/isolation/rules/dimensions.js";
-import type { Finding, SnapshotAudit } from "../../cluster/isolation/rules/snapshot.js";
+import { counted, listLines, tableLines } from "../../base/text-table.ts";
+import { termFor } from "../../base/topology-terms.ts";
+import { DOMAINS } from "../../cluster/isolation/rules/dimensions.ts";
+import type { Finding, SnapshotAudit } from "../../cluster/isolation/rules/snapshot.ts";
 
 /** This many pods and workloads are listed; the rest are only counted. */
 const PODS_SHOWN = 3;

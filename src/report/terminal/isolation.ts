@@ -3,14 +3,14 @@
  * satisfied, and what that cost in Pending pods and nodes in use.
  */
 
-import { keptMinimum } from "../../assessment/judgement/isolation.js";
-import { type MetricName, scenarioMetric } from "../../base/metrics/metric-table.js";
-import { fittedTableLines } from "../../base/text-table.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { SECOND } from "../../base/units/time.js";
-import { SECOND_LOSS_TEXT } from "../summary/facts/isolation.js";
-import { estimateText, NONE } from "./estimates.js";
-import type { ResultView } from "./result-view.js";
+import { keptMinimum } from "../../assessment/judgement/isolation.ts";
+import { type MetricName, scenarioMetric } from "../../base/metrics/metric-table.ts";
+import { fittedTableLines } from "../../base/text-table.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { SECOND_LOSS_TEXT } from "../summary/facts/isolation.ts";
+import { estimateText, NONE } from "./estimates.ts";
+import type { ResultView } from "./result-view.ts";
 
 const RULE = "isolation/";
 const FOOTNOTE = "*";

@@ -1,17 +1,17 @@
 /** The terminal output of a comparison of layouts. `--details` adds each failure that shares a column with others. */
 
-import { lossesOf, outcomeOf } from "../../assessment/choice/layouts/layout-outcomes.js";
-import { rankLayouts } from "../../assessment/choice/layouts/layout-ranking.js";
-import type { LayoutsView } from "../../assessment/choice/layouts/layouts-view.js";
-import type { VariantVerdict } from "../../experiments/execution/kind.js";
-import { failureColumn, groupOfOne, STORES_MAX } from "../comparison/layout-failures.js";
-import { layoutsComparison, shownFailureGroups } from "../comparison/layouts.js";
-import { markedText } from "../comparison/marks.js";
-import type { LayoutsDetails } from "../experiment-details.js";
-import { failuresByInterest } from "../layout-failures.js";
-import { type ComparisonLayout, comparisonLines } from "./comparison.js";
-import type { Line } from "./styles.js";
-import { headedBlocks } from "./wrap.js";
+import { lossesOf, outcomeOf } from "../../assessment/choice/layouts/layout-outcomes.ts";
+import { rankLayouts } from "../../assessment/choice/layouts/layout-ranking.ts";
+import type { LayoutsView } from "../../assessment/choice/layouts/layouts-view.ts";
+import type { VariantVerdict } from "../../experiments/execution/kind.ts";
+import { failureColumn, groupOfOne, STORES_MAX } from "../comparison/layout-failures.ts";
+import { layoutsComparison, shownFailureGroups } from "../comparison/layouts.ts";
+import { markedText } from "../comparison/marks.ts";
+import type { LayoutsDetails } from "../experiment-details.ts";
+import { failuresByInterest } from "../layout-failures.ts";
+import { type ComparisonLayout, comparisonLines } from "./comparison.ts";
+import type { Line } from "./styles.ts";
+import { headedBlocks } from "./wrap.ts";
 
 export function layoutLines(
   details: LayoutsDetails,

@@ -1,10 +1,10 @@
 /** Prints how far each met objective holds. */
 
-import { alignedLeft, widestOf } from "../../base/text-width.js";
-import { type MarginRow, marginsNote } from "../margin-text.js";
-import type { Section } from "./screen.js";
-import { type Line, styledLines } from "./styles.js";
-import { wrapped } from "./wrap.js";
+import { alignedLeft, widestOf } from "../../base/text-width.ts";
+import { type MarginRow, marginsNote } from "../margin-text.ts";
+import type { Section } from "./screen.ts";
+import { type Line, styledLines } from "./styles.ts";
+import { wrapped } from "./wrap.ts";
 
 /** The user has asked for the margins, so they get room before the timeline and the causes. */
 const FORMS = [

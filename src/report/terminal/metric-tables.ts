@@ -1,7 +1,7 @@
 /** The tables of a comparison's `--details`: the metrics by policy, and each policy's difference from the first. */
 
-import { fittedTableLines, type TextTable } from "../../base/text-table.js";
-import { type MetricLine, metricLine, shownMetrics } from "../shown-metrics.js";
+import { fittedTableLines, type TextTable } from "../../base/text-table.ts";
+import { type MetricLine, metricLine, shownMetrics } from "../shown-metrics.ts";
 import {
   CUT_NOTE,
   cutEstimate,
@@ -10,8 +10,8 @@ import {
   NONE,
   neverNotes,
   SIGNIFICANT,
-} from "./estimates.js";
-import type { ResultView } from "./result-view.js";
+} from "./estimates.ts";
+import type { ResultView } from "./result-view.ts";
 
 /** The table of means and confidence intervals by policy, with its footnotes. */
 export function metricTableLines(view: ResultView, width: number): string[] {

@@ -1,10 +1,10 @@
 /** The table of `seatrial views`: how each component sees a node over time. */
 
-import { listLines } from "../../base/text-table.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { MILLISECOND } from "../../base/units/time.js";
-import { NODE_VIEW_COLUMNS, nodeViewCells } from "../../cluster/node-views/node-view-text.js";
-import type { NodeView } from "../../cluster/node-views/node-views.js";
+import { listLines } from "../../base/text-table.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { MILLISECOND } from "../../base/units/time.ts";
+import { NODE_VIEW_COLUMNS, nodeViewCells } from "../../cluster/node-views/node-view-text.ts";
+import type { NodeView } from "../../cluster/node-views/node-views.ts";
 
 export function nodeViewLines(rows: readonly NodeView[]): string[] {
   const cells = nodeViewCells(rows);

@@ -1,15 +1,15 @@
 /** Prints each objective with the value that was reached. */
 
-import { alignedLeft, widestOf } from "../../base/text-width.js";
-import { secondsText } from "../../base/units/duration-text.js";
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import { countText } from "../../base/words.js";
-import type { Solution } from "../../remedies/improvements/types.js";
-import { objectiveResultCell } from "../summary/prose.js";
-import type { ObjectiveResult, Summary } from "../summary/types.js";
-import { growing, type Section } from "./screen.js";
-import { type Line, STATUS_STYLES, styledLines } from "./styles.js";
-import { wrapped } from "./wrap.js";
+import { alignedLeft, widestOf } from "../../base/text-width.ts";
+import { secondsText } from "../../base/units/duration-text.ts";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import { countText } from "../../base/words.ts";
+import type { Solution } from "../../remedies/improvements/types.ts";
+import { objectiveResultCell } from "../summary/prose.ts";
+import type { ObjectiveResult, Summary } from "../summary/types.ts";
+import { growing, type Section } from "./screen.ts";
+import { type Line, STATUS_STYLES, styledLines } from "./styles.ts";
+import { wrapped } from "./wrap.ts";
 
 /** The rank of each row, for {@link growing}. */
 const RANKS = [0, 0.3, 0.3, 0.3, 2, 2, 3, 3, 6, 6];

@@ -3,13 +3,13 @@
  * and the utilisation of each zone.
  */
 
-import { counted, listLines } from "../../base/text-table.js";
-import type { HeldPod, StrandingCause } from "../../placement/displacement.js";
-import type { PlacementReport, PlacementRow } from "../../snapshot/queries/placement-report.js";
-import type { ResourceTotals, ZoneUtilisation } from "../../snapshot/utilisation.js";
-import { dryRunText } from "./autoscaler.js";
-import { admittedBlocks, queueSummary, waitingBlocks } from "./queues.js";
-import { versionLine } from "./version.js";
+import { counted, listLines } from "../../base/text-table.ts";
+import type { HeldPod, StrandingCause } from "../../placement/displacement.ts";
+import type { PlacementReport, PlacementRow } from "../../snapshot/queries/placement-report.ts";
+import type { ResourceTotals, ZoneUtilisation } from "../../snapshot/utilisation.ts";
+import { dryRunText } from "./autoscaler.ts";
+import { admittedBlocks, queueSummary, waitingBlocks } from "./queues.ts";
+import { versionLine } from "./version.ts";
 
 const NONE = "<none>";
 /** If more pods than this were placed, a table of pod counts by node is added. */

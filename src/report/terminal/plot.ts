@@ -1,5 +1,5 @@
 /** A scatter plot in text. The y axis is linear, and the x axis is logarithmic with a separate area for 0. */
-import { shortest } from "./estimates.js";
+import { shortest } from "./estimates.ts";
 
 interface PlotPoint {
   readonly letter: string;

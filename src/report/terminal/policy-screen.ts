@@ -1,18 +1,18 @@
 /** Prints a comparison of policies: its description, and below it the tables that only this kind has. */
 
-import { isOfPlannedClusters } from "../../assessment/choice/policies/policy-table.js";
-import { capitalised } from "../../base/words.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { CompactResult } from "../../experiments/runner/experiment.js";
-import { separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
-import { clusterText, policyComparison } from "../comparison/policies.js";
-import type { Summary } from "../summary/types.js";
-import { type ComparisonLayout, comparisonLines } from "./comparison.js";
-import { baselineParagraphs } from "./details.js";
-import { isolationLines } from "./isolation.js";
-import { differenceLines, metricTableLines } from "./metric-tables.js";
-import { ResultView, underFailures } from "./result-view.js";
-import { type Line, styledLines } from "./styles.js";
+import { isOfPlannedClusters } from "../../assessment/choice/policies/policy-table.ts";
+import { capitalised } from "../../base/words.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { CompactResult } from "../../experiments/runner/experiment.ts";
+import { separateFailuresOf } from "../../experiments/statistics/failure-runs.ts";
+import { clusterText, policyComparison } from "../comparison/policies.ts";
+import type { Summary } from "../summary/types.ts";
+import { type ComparisonLayout, comparisonLines } from "./comparison.ts";
+import { baselineParagraphs } from "./details.ts";
+import { isolationLines } from "./isolation.ts";
+import { differenceLines, metricTableLines } from "./metric-tables.ts";
+import { ResultView, underFailures } from "./result-view.ts";
+import { type Line, styledLines } from "./styles.ts";
 
 const ISOLATION_RANK = 4;
 

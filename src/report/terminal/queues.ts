@@ -1,7 +1,7 @@
 /** Formats what Kueue does with the Jobs of a snapshot, for `schedule` and `explain`. */
 
-import { counted, listLines } from "../../base/text-table.js";
-import type { QueuedWorkload } from "../../placement/queues.js";
+import { counted, listLines } from "../../base/text-table.ts";
+import type { QueuedWorkload } from "../../placement/queues.ts";
 
 export function admittedBlocks(workloads: readonly QueuedWorkload[]): string[][] {
   const admitted = workloads.filter(({ outcome }) => outcome === "admitted");

@@ -1,21 +1,21 @@
 /** Prints the recovery table. */
 
-import { widestOf } from "../../base/text-width.js";
-import { inClustersText, listText, nameText, rangeText } from "../../base/words.js";
-import { moreLossFirst } from "../../outages/failure-effects.js";
+import { widestOf } from "../../base/text-width.ts";
+import { inClustersText, listText, nameText, rangeText } from "../../base/words.ts";
+import { moreLossFirst } from "../../outages/failure-effects.ts";
 import {
   type FailureOutcome,
   REQUIREMENTS,
   type RecoveryRow,
   type RecoveryTable,
-} from "../../outages/types.js";
+} from "../../outages/types.ts";
 import {
   type FailureGroup,
   failureCount,
   failureGroups,
   shownOutcome,
   worstStores,
-} from "../failure-groups.js";
+} from "../failure-groups.ts";
 import {
   failingCell,
   hasNoValues,
@@ -38,15 +38,15 @@ import {
   UNSEARCHED_NOTE,
   yearlyCell,
   yearlySentences,
-} from "../recovery-text.js";
-import { sampledText } from "../risk-text.js";
-import { triedStatesText } from "../state-text.js";
-import { whenText } from "../summary/objective-text.js";
-import type { Summary } from "../summary/types.js";
-import { growing, type Section, whole } from "./screen.js";
-import { type Line, styledLines } from "./styles.js";
-import { NAME_WIDTH_MIN, shortened } from "./summary-tables.js";
-import { headedBlocks, headedLines, wrapped } from "./wrap.js";
+} from "../recovery-text.ts";
+import { sampledText } from "../risk-text.ts";
+import { triedStatesText } from "../state-text.ts";
+import { whenText } from "../summary/objective-text.ts";
+import type { Summary } from "../summary/types.ts";
+import { growing, type Section, whole } from "./screen.ts";
+import { type Line, styledLines } from "./styles.ts";
+import { NAME_WIDTH_MIN, shortened } from "./summary-tables.ts";
+import { headedBlocks, headedLines, wrapped } from "./wrap.ts";
 
 /** The rank of each row, for {@link growing}. */
 const SERVICE_RANKS = [0, 1, 1, 1, 2, 2, 3, 3, 6, 6, 8, 8];

@@ -1,19 +1,19 @@
 /** Everything that `run` and `compare` print about a result. */
 
-import { counted } from "../../base/text-table.js";
-import { durationText } from "../../base/units/duration-text.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { CompactResult } from "../../experiments/runner/experiment.js";
-import { separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
-import { measuredText } from "../recovery-text.js";
-import { REPORT_FILE } from "../report-file-name.js";
-import type { Summary } from "../summary/types.js";
-import { firstScreenLines } from "./first-screen.js";
-import { isolationLines } from "./isolation.js";
-import { policyScreenLines } from "./policy-screen.js";
-import { ResultView, underFailures } from "./result-view.js";
-import { type Line, styledLines } from "./styles.js";
-import { proseLines, proseWidth } from "./wrap.js";
+import { counted } from "../../base/text-table.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { CompactResult } from "../../experiments/runner/experiment.ts";
+import { separateFailuresOf } from "../../experiments/statistics/failure-runs.ts";
+import { measuredText } from "../recovery-text.ts";
+import { REPORT_FILE } from "../report-file-name.ts";
+import type { Summary } from "../summary/types.ts";
+import { firstScreenLines } from "./first-screen.ts";
+import { isolationLines } from "./isolation.ts";
+import { policyScreenLines } from "./policy-screen.ts";
+import { ResultView, underFailures } from "./result-view.ts";
+import { type Line, styledLines } from "./styles.ts";
+import { proseLines, proseWidth } from "./wrap.ts";
 
 export interface ReportParts {
   readonly result: CompactResult;

@@ -1,10 +1,10 @@
 /** Indexes a result by policy, metric and subject, for the terminal tables. */
 
-import { roundsUnder } from "../../assessment/choice/policies/worst-failures.js";
-import type { MetricName } from "../../base/metrics/metric-table.js";
-import type { CompactResult } from "../../experiments/runner/experiment.js";
-import { type ComparisonRow, summarise } from "../../experiments/statistics/summary.js";
-import { rowKey, SummaryIndex } from "../summary-index.js";
+import { roundsUnder } from "../../assessment/choice/policies/worst-failures.ts";
+import type { MetricName } from "../../base/metrics/metric-table.ts";
+import type { CompactResult } from "../../experiments/runner/experiment.ts";
+import { type ComparisonRow, summarise } from "../../experiments/statistics/summary.ts";
+import { rowKey, SummaryIndex } from "../summary-index.ts";
 
 export class ResultView extends SummaryIndex {
   readonly result: CompactResult;

@@ -1,12 +1,12 @@
 /** Shows the risks of placements, each with its fix and the command that repeats it. */
 
-import type { ReportedRisk } from "../../assessment/challenge/reported-risks.js";
-import type { WitnessFile } from "../../assessment/challenge/risks.js";
-import type { Judgement } from "../../assessment/judgement/judge.js";
-import { withProgram } from "../../base/command-line.js";
-import { riskGroups, witnessCommand } from "../risk-text.js";
-import { joinedSections, type Line } from "./styles.js";
-import { commandLines, proseLines } from "./wrap.js";
+import type { ReportedRisk } from "../../assessment/challenge/reported-risks.ts";
+import type { WitnessFile } from "../../assessment/challenge/risks.ts";
+import type { Judgement } from "../../assessment/judgement/judge.ts";
+import { withProgram } from "../../base/command-line.ts";
+import { riskGroups, witnessCommand } from "../risk-text.ts";
+import { joinedSections, type Line } from "./styles.ts";
+import { commandLines, proseLines } from "./wrap.ts";
 
 interface RiskLayout {
   /** The results folder, which holds the witnesses. */

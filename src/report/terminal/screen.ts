@@ -1,5 +1,5 @@
 /** Fits an output into one screen. Each section has forms of growing length, and the most useful ones get the room. */
-import { joinedSections, type Line } from "./styles.js";
+import { joinedSections, type Line } from "./styles.ts";
 
 /** The first screen of `run` and `compare`. */
 export const FIRST_SCREEN_LINES = 30;

@@ -1,9 +1,9 @@
 /** Fits the table of a check's single replicas into a terminal, with one line for each. */
-import type { ReviewedFinding } from "../../base/check/review.js";
-import { type TextTable, tableLines } from "../../base/text-table.js";
-import { nameText } from "../../base/words.js";
-import { tableOf } from "../check/single-replicas.js";
-import { fixText, locationText } from "../check/words.js";
+import type { ReviewedFinding } from "../../base/check/review.ts";
+import { type TextTable, tableLines } from "../../base/text-table.ts";
+import { nameText } from "../../base/words.ts";
+import { tableOf } from "../check/single-replicas.ts";
+import { fixText, locationText } from "../check/words.ts";
 
 const GAP = 2;
 const PATH_WIDTH_MIN = 16;

@@ -1,12 +1,12 @@
 /** Prints the changes that lead to a PASS, in the place of the next step. */
 
-import { commandLine, withProgram } from "../../base/command-line.js";
-import { counted } from "../../base/text-table.js";
-import { alignedRight, widthOf } from "../../base/text-width.js";
-import { listText } from "../../base/words.js";
-import { FIXED_FILE } from "../../experiments/results/fix-file-names.js";
-import type { Improvements, Solution, SolutionChange } from "../../remedies/improvements/types.js";
-import { changeNotes, leftOutTexts, type NoteDepth, rejectedText } from "../change-text.js";
+import { commandLine, withProgram } from "../../base/command-line.ts";
+import { counted } from "../../base/text-table.ts";
+import { alignedRight, widthOf } from "../../base/text-width.ts";
+import { listText } from "../../base/words.ts";
+import { FIXED_FILE } from "../../experiments/results/fix-file-names.ts";
+import type { Improvements, Solution, SolutionChange } from "../../remedies/improvements/types.ts";
+import { changeNotes, leftOutTexts, type NoteDepth, rejectedText } from "../change-text.ts";
 import {
   applyCommand,
   assumedSentence,
@@ -18,11 +18,11 @@ import {
   priceSentences,
   solutionTitle,
   untriedSentences,
-} from "../solution-text.js";
-import type { ScreenLayout } from "./first-screen.js";
-import { growing, type Paragraph, type Section, whole } from "./screen.js";
-import { type Line, labelledLines, styledLines } from "./styles.js";
-import { commandLines, proseWidth, wrapped } from "./wrap.js";
+} from "../solution-text.ts";
+import type { ScreenLayout } from "./first-screen.ts";
+import { growing, type Paragraph, type Section, whole } from "./screen.ts";
+import { type Line, labelledLines, styledLines } from "./styles.ts";
+import { commandLines, proseWidth, wrapped } from "./wrap.ts";
 
 /** A screen has room for this many changes, and for more if the tables leave it. */
 const CHANGES_MIN = 4;

@@ -1,6 +1,6 @@
 /** Lines of terminal output with styles. The CLI turns the styles into colours, or drops them. */
-import type { VerdictStatus } from "../../assessment/label.js";
-import { wrapped } from "./wrap.js";
+import type { VerdictStatus } from "../../assessment/label.ts";
+import { wrapped } from "./wrap.ts";
 
 export type Style = "good" | "warning" | "bad" | "bold" | "dim";
 

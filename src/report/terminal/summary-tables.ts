@@ -1,11 +1,11 @@
-import { counted, tableLines } from "../../base/text-table.js";
-import { cutToWidth, widthOf } from "../../base/text-width.js";
-import { isHarmed } from "../summary/services.js";
-import { runValueText } from "../summary/spread.js";
-import type { KeyNumber, ServiceRow, Spread, Summary } from "../summary/types.js";
-import { NONE } from "./estimates.js";
-import { type Line, styledLines } from "./styles.js";
-import { wrapped } from "./wrap.js";
+import { counted, tableLines } from "../../base/text-table.ts";
+import { cutToWidth, widthOf } from "../../base/text-width.ts";
+import { isHarmed } from "../summary/services.ts";
+import { runValueText } from "../summary/spread.ts";
+import type { KeyNumber, ServiceRow, Spread, Summary } from "../summary/types.ts";
+import { NONE } from "./estimates.ts";
+import { type Line, styledLines } from "./styles.ts";
+import { wrapped } from "./wrap.ts";
 
 const ROWS_MAX = 5;
 

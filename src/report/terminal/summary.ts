@@ -1,9 +1,9 @@
 /** Renders a verdict. */
 
-import { STATUS_LABELS } from "../summary/prose.js";
-import type { Headline } from "../summary/types.js";
-import { type Line, labelledLines, STATUS_STYLES, styledLines } from "./styles.js";
-import { proseWidth, wrapped } from "./wrap.js";
+import { STATUS_LABELS } from "../summary/prose.ts";
+import type { Headline } from "../summary/types.ts";
+import { type Line, labelledLines, STATUS_STYLES, styledLines } from "./styles.ts";
+import { proseWidth, wrapped } from "./wrap.ts";
 
 export function verdictLines(
   { status, label: own, challenged, headline, detail }: Headline,

@@ -1,14 +1,14 @@
 /** The table that says which parameter of a study affects its metrics most. The report draws it as a tornado chart. */
 
-import { labelsOf } from "../../experiments/execution/study-plan.js";
-import { comparisonsAmong } from "../../experiments/statistics/clearly-better.js";
-import { isOf } from "../../experiments/statistics/study-summary.js";
-import { correctedCell } from "../comparison/variant-columns.js";
-import type { StudyDetails } from "../experiment-details.js";
-import { metricTitle } from "../summary/spread.js";
-import type { ComparisonExtra } from "./comparison.js";
-import { NONE, SIGNIFICANT } from "./estimates.js";
-import { headedBlocks } from "./wrap.js";
+import { labelsOf } from "../../experiments/execution/study-plan.ts";
+import { comparisonsAmong } from "../../experiments/statistics/clearly-better.ts";
+import { isOf } from "../../experiments/statistics/study-summary.ts";
+import { correctedCell } from "../comparison/variant-columns.ts";
+import type { StudyDetails } from "../experiment-details.ts";
+import { metricTitle } from "../summary/spread.ts";
+import type { ComparisonExtra } from "./comparison.ts";
+import { NONE, SIGNIFICANT } from "./estimates.ts";
+import { headedBlocks } from "./wrap.ts";
 
 /** tornado.csv has all rows. */
 const ROWS_MAX = 40;

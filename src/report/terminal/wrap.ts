@@ -1,8 +1,8 @@
 /** Fits sentences, commands and table headers into the width of the terminal. */
 
-import { displayed } from "../../base/display-names.js";
-import { type TextTable, tableLines } from "../../base/text-table.js";
-import { widestOf, widthOf } from "../../base/text-width.js";
+import { displayed } from "../../base/display-names.ts";
+import { type TextTable, tableLines } from "../../base/text-table.ts";
+import { widestOf, widthOf } from "../../base/text-width.ts";
 
 /** Sentences are wrapped at this many columns even in a wider terminal, because longer lines are hard to read. */
 const PROSE_WIDTH_MAX = 100;

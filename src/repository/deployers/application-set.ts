@@ -3,14 +3,14 @@
  * (https://argo-cd.readthedocs.io/en/stable/operator-manual/applicationset/Generators/).
  */
 import { posix } from "node:path";
-import { sortTexts } from "../../base/units/lists.js";
-import { isMapping, listAt, mappingAt, valueAt } from "../../base/units/plain-data.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { Problems } from "../../kube/read/problems.js";
-import { readManifestYaml } from "../../kube/read/yaml-reader.js";
-import { filesIn, foldersAbove } from "../discovery/walk.js";
-import { deploymentsOf } from "./application.js";
-import { filledIn, NotEvaluated } from "./application-template.js";
+import { sortTexts } from "../../base/units/lists.ts";
+import { isMapping, listAt, mappingAt, valueAt } from "../../base/units/plain-data.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { readManifestYaml } from "../../kube/read/yaml-reader.ts";
+import { filesIn, foldersAbove } from "../discovery/walk.ts";
+import { deploymentsOf } from "./application.ts";
+import { filledIn, NotEvaluated } from "./application-template.ts";
 import {
   type DeployerContext,
   type DeployerReader,
@@ -22,8 +22,8 @@ import {
   otherRepository,
   parseValues,
   textAt,
-} from "./context.js";
-import { matcherOf, TOO_MANY_WILDCARDS } from "./patterns.js";
+} from "./context.ts";
+import { matcherOf, TOO_MANY_WILDCARDS } from "./patterns.ts";
 
 /** A matrix multiplies its generators, so a small file could otherwise ask for millions of Applications. */
 const APPLICATIONS_MAX = 2_000;

@@ -2,9 +2,9 @@
  * Fills in the template of an ApplicationSet. Of Go's templates, this evaluates fields, `index`, and the pipelines
  * that build names and paths. Anything else is refused, because a guess would render the wrong source.
  */
-import { isMapping, valueAt } from "../../base/units/plain-data.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { withStrings } from "./context.js";
+import { isMapping, valueAt } from "../../base/units/plain-data.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import { withStrings } from "./context.ts";
 
 /** Its message is a clause for the user. */
 export class NotEvaluated extends Error {}

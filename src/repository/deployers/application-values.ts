@@ -1,9 +1,9 @@
 /** The values of an Application's chart, in Argo CD's order: files, then `valuesObject` or `values`, then parameters. */
 import { posix } from "node:path";
-import { isMapping, listAt, mappingAt, valueAt } from "../../base/units/plain-data.js";
-import { filesIn } from "../discovery/walk.js";
-import type { ChartSource, Values } from "../types.js";
-import type { ApplicationSource } from "./application.js";
+import { isMapping, listAt, mappingAt, valueAt } from "../../base/units/plain-data.ts";
+import { filesIn } from "../discovery/walk.ts";
+import type { ChartSource, Values } from "../types.ts";
+import type { ApplicationSource } from "./application.ts";
 import {
   assignmentOf,
   type DeployerContext,
@@ -14,8 +14,8 @@ import {
   obstacleOfChart,
   parseValues,
   textAt,
-} from "./context.js";
-import { matcherOf, TOO_MANY_WILDCARDS } from "./patterns.js";
+} from "./context.ts";
+import { matcherOf, TOO_MANY_WILDCARDS } from "./patterns.ts";
 
 /** The plugin helm-secrets decrypts the file that follows, as in `secrets://FILE` or `secrets+age-import:///KEY?FILE`. */
 const HELM_SECRETS = /^secrets(?::\/\/|\+[\w-]+:\/\/[^?]*\?)/;

@@ -1,13 +1,13 @@
 /** Argo CD's Application (https://argo-cd.readthedocs.io/en/stable/user-guide/application_sources/). */
 
 import { posix } from "node:path";
-import { listAt, mappingAt } from "../../base/units/plain-data.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { isKustomization } from "../../kube/read/unrendered-sources.js";
-import { filesIn } from "../discovery/walk.js";
-import { inNamespace } from "../render/documents.js";
-import type { ChartSource, HelmOptions, Source, WrittenField } from "../types.js";
-import { argoValues } from "./application-values.js";
+import { listAt, mappingAt } from "../../base/units/plain-data.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import { isKustomization } from "../../kube/read/unrendered-sources.ts";
+import { filesIn } from "../discovery/walk.ts";
+import { inNamespace } from "../render/documents.ts";
+import type { ChartSource, HelmOptions, Source, WrittenField } from "../types.ts";
+import { argoValues } from "./application-values.ts";
 import {
   componentsOf,
   type DeployerContext,
@@ -21,8 +21,8 @@ import {
   otherRepository,
   parseValues,
   textAt,
-} from "./context.js";
-import { matcherOf, TOO_MANY_WILDCARDS } from "./patterns.js";
+} from "./context.ts";
+import { matcherOf, TOO_MANY_WILDCARDS } from "./patterns.ts";
 
 const KUSTOMIZE_FIELDS = ["namespace", "namePrefix", "nameSuffix", "patches", "commonAnnotations"];
 /** `[OLD=]NAME[:TAG][@DIGEST]`, where the name may have the port of a registry. */

@@ -1,14 +1,14 @@
 /** What the readers of Flux's and Argo CD's objects are given, and what they return. */
 import { posix } from "node:path";
-import type { Omission } from "../../base/problem.js";
-import { isMapping, listAt, mappingAt, valueAt } from "../../base/units/plain-data.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { Problems } from "../../kube/read/problems.js";
-import { isRemoteReference } from "../../kube/read/unrendered-sources.js";
-import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
-import { readManifestYaml } from "../../kube/read/yaml-reader.js";
-import type { ChartSource, Source } from "../types.js";
+import type { Omission } from "../../base/problem.ts";
+import { isMapping, listAt, mappingAt, valueAt } from "../../base/units/plain-data.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { isRemoteReference } from "../../kube/read/unrendered-sources.ts";
+import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.ts";
+import { readManifestYaml } from "../../kube/read/yaml-reader.ts";
+import type { ChartSource, Source } from "../types.ts";
 
 export interface RepositoryLayout {
   readonly from: FileSource;

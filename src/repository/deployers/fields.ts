@@ -3,8 +3,8 @@
  * the output, so a field of a newer release is never ignored silently. The lists follow the API types: api/v1 of
  * kustomize-controller, api/v2 of helm-controller, pkg/apis/application/v1alpha1 of Argo CD, and api/types of kustomize.
  */
-import { isMapping } from "../../base/units/plain-data.js";
-import { listText } from "../../base/words.js";
+import { isMapping } from "../../base/units/plain-data.ts";
+import { listText } from "../../base/words.ts";
 
 /** A field with `true` is known with all that is in it. Lists are looked through. */
 export interface KnownFields {

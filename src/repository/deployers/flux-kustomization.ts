@@ -1,10 +1,10 @@
 /** Flux's Kustomization (https://fluxcd.io/flux/components/kustomize/kustomizations/). */
 import { posix } from "node:path";
-import { listAt, mappingAt } from "../../base/units/plain-data.js";
-import { listText } from "../../base/words.js";
-import { isEncryptedValue } from "../../kube/read/sops.js";
-import { workloadKindOf } from "../../kube/rules/workload-kinds.js";
-import { mayDecideFindings } from "../render/placeholders.js";
+import { listAt, mappingAt } from "../../base/units/plain-data.ts";
+import { listText } from "../../base/words.ts";
+import { isEncryptedValue } from "../../kube/read/sops.ts";
+import { workloadKindOf } from "../../kube/rules/workload-kinds.ts";
+import { mayDecideFindings } from "../render/placeholders.ts";
 import {
   componentsOf,
   type DeployerContext,
@@ -14,9 +14,9 @@ import {
   parseValues,
   textAt,
   withStrings,
-} from "./context.js";
-import { entriesOf, folderIn, referredTo, remoteClusterOf, withCommonMetadata } from "./flux-sources.js";
-import { ignoredFiles } from "./source-ignore.js";
+} from "./context.ts";
+import { entriesOf, folderIn, referredTo, remoteClusterOf, withCommonMetadata } from "./flux-sources.ts";
+import { ignoredFiles } from "./source-ignore.ts";
 
 const KUSTOMIZE_FIELDS = ["namespace", "namePrefix", "nameSuffix", "patches", "images", "components"];
 const APPLY_KEY = "kustomize.toolkit.fluxcd.io/ssa";

@@ -1,11 +1,11 @@
 /** Resolves what Flux's objects refer to: their sources, and the ConfigMaps and Secrets that hold their settings. */
 
 import { posix } from "node:path";
-import { listAt, mappingAt } from "../../base/units/plain-data.js";
-import { decodeText } from "../../base/units/text.js";
-import { isEncryptedDocument } from "../../kube/read/sops.js";
-import type { YamlDocument } from "../../kube/read/yaml-document.js";
-import { foldersAbove, isInside } from "../discovery/walk.js";
+import { listAt, mappingAt } from "../../base/units/plain-data.ts";
+import { decodeText } from "../../base/units/text.ts";
+import { isEncryptedDocument } from "../../kube/read/sops.ts";
+import type { YamlDocument } from "../../kube/read/yaml-document.ts";
+import { foldersAbove, isInside } from "../discovery/walk.ts";
 import {
   type DeployerContext,
   fieldsOf,
@@ -14,7 +14,7 @@ import {
   mergePatch,
   namespaceOf,
   textAt,
-} from "./context.js";
+} from "./context.ts";
 
 /** The GitRepository that `flux bootstrap` creates for the repository itself. */
 const OWN_SOURCE = "flux-system";

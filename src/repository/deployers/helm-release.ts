@@ -1,12 +1,12 @@
 /** Flux's HelmRelease (https://fluxcd.io/flux/components/helm/helmreleases/). */
 import { posix } from "node:path";
-import type { Omission } from "../../base/problem.js";
-import { listAt, mappingAt, valueAt } from "../../base/units/plain-data.js";
-import { omittedPath } from "../../kube/read/omissions.js";
-import { isEncryptedValue } from "../../kube/read/sops.js";
-import type { YamlDocument } from "../../kube/read/yaml-document.js";
-import { mayDecideFindings, PLACEHOLDER } from "../render/placeholders.js";
-import type { ChartSource, Values } from "../types.js";
+import type { Omission } from "../../base/problem.ts";
+import { listAt, mappingAt, valueAt } from "../../base/units/plain-data.ts";
+import { omittedPath } from "../../kube/read/omissions.ts";
+import { isEncryptedValue } from "../../kube/read/sops.ts";
+import type { YamlDocument } from "../../kube/read/yaml-document.ts";
+import { mayDecideFindings, PLACEHOLDER } from "../render/placeholders.ts";
+import type { ChartSource, Values } from "../types.ts";
 import {
   adviceOnRemoteChart,
   type DeployerContext,
@@ -20,8 +20,8 @@ import {
   otherRepository,
   parseValues,
   textAt,
-} from "./context.js";
-import { entriesOf, folderIn, referredTo, remoteClusterOf, withCommonMetadata } from "./flux-sources.js";
+} from "./context.ts";
+import { entriesOf, folderIn, referredTo, remoteClusterOf, withCommonMetadata } from "./flux-sources.ts";
 
 export const readHelmRelease: DeployerReader = (document, context) => {
   const { data } = document;

@@ -1,5 +1,5 @@
 /** Matches paths against the patterns of Argo CD's objects. */
-import { loadPicomatch } from "../../kube/read/lazy-dependencies.js";
+import { loadPicomatch } from "../../kube/read/lazy-dependencies.ts";
 
 /** Each wildcard inside a name multiplies the time that a pattern can take, and a pull request can write any pattern. */
 const [INNER_WILDCARDS_MAX, WILDCARDS_MAX] = [3, 12];

@@ -1,17 +1,17 @@
 /** The objects that name further sources. */
-import { groupOf } from "../../kube/read/api-groups.js";
-import { readApplication } from "./application.js";
-import { readApplicationSet } from "./application-set.js";
-import { type DeployerReader, repositoryName, textAt } from "./context.js";
+import { groupOf } from "../../kube/read/api-groups.ts";
+import { readApplication } from "./application.ts";
+import { readApplicationSet } from "./application-set.ts";
+import { type DeployerReader, repositoryName, textAt } from "./context.ts";
 import {
   type KnownFields,
   OF_APPLICATION,
   OF_APPLICATION_SET,
   OF_FLUX_KUSTOMIZATION,
   OF_HELM_RELEASE,
-} from "./fields.js";
-import { readFluxKustomization } from "./flux-kustomization.js";
-import { readHelmRelease } from "./helm-release.js";
+} from "./fields.ts";
+import { readFluxKustomization } from "./flux-kustomization.ts";
+import { readHelmRelease } from "./helm-release.ts";
 
 interface DeployerKind {
   readonly read: DeployerReader;

@@ -3,9 +3,9 @@
  * the .sourceignore of each folder and then from the source's `ignore`, and the last match decides (fluxcd/pkg/sourceignore).
  */
 import { posix } from "node:path";
-import type { FileSource } from "../../kube/read/file-source.js";
-import { filesIn, foldersAbove, isInside } from "../discovery/walk.js";
-import { matcherOf } from "./patterns.js";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import { filesIn, foldersAbove, isInside } from "../discovery/walk.ts";
+import { matcherOf } from "./patterns.ts";
 
 interface Rule {
   readonly isNegated: boolean;

@@ -1,14 +1,14 @@
 /** Pairs a chart that no deployer names with its values files, by the conventions of their names. */
 
 import { posix } from "node:path";
-import { PRODUCTION } from "../../base/check/production-name.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { isEncryptedDocument } from "../../kube/read/sops.js";
-import { parseValues } from "../deployers/context.js";
-import type { ChartSource, Source } from "../types.js";
-import { environmentOfValues, isOfEnvironment, isValuesFile } from "./names.js";
-import { chartField, type FoundFolder, type Scan } from "./scan.js";
+import { PRODUCTION } from "../../base/check/production-name.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import { isEncryptedDocument } from "../../kube/read/sops.ts";
+import { parseValues } from "../deployers/context.ts";
+import type { ChartSource, Source } from "../types.ts";
+import { environmentOfValues, isOfEnvironment, isValuesFile } from "./names.ts";
+import { chartField, type FoundFolder, type Scan } from "./scan.ts";
 
 /** Such a file is not an environment, but applies to all of them. */
 export const COMMON = /^(?:common|shared|global|defaults?|all)$/i;

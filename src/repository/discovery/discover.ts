@@ -4,15 +4,15 @@
  * first, and each later one only if none of the earlier ones has reached it.
  */
 import { posix } from "node:path";
-import type { FileSource } from "../../kube/read/file-source.js";
-import { definitionOf } from "../deployers/context.js";
-import { deployersIn } from "../deployers/registry.js";
-import type { Tree } from "../expand.js";
-import type { Source } from "../types.js";
-import { chartSources, valuesFilesIn } from "./chart-roots.js";
-import type { Scan } from "./scan.js";
-import { layeredChartSources } from "./values-layers.js";
-import { isInside } from "./walk.js";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import { definitionOf } from "../deployers/context.ts";
+import { deployersIn } from "../deployers/registry.ts";
+import type { Tree } from "../expand.ts";
+import type { Source } from "../types.ts";
+import { chartSources, valuesFilesIn } from "./chart-roots.ts";
+import type { Scan } from "./scan.ts";
+import { layeredChartSources } from "./values-layers.ts";
+import { isInside } from "./walk.ts";
 
 interface SourceCandidate {
   readonly source: Source;

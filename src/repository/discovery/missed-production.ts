@@ -4,13 +4,13 @@
  */
 
 import { posix } from "node:path";
-import { PRODUCTION } from "../../base/check/production-name.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import { sourcePath } from "../environments.js";
-import { lineageOf } from "../fixes/verify.js";
-import type { Release } from "../types.js";
-import { INCOMPLETE, valuesFilesIn, valuesFilesOf } from "./chart-roots.js";
-import type { Scan } from "./scan.js";
+import { PRODUCTION } from "../../base/check/production-name.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import { sourcePath } from "../environments.ts";
+import { lineageOf } from "../fixes/verify.ts";
+import type { Release } from "../types.ts";
+import { INCOMPLETE, valuesFilesIn, valuesFilesOf } from "./chart-roots.ts";
+import type { Scan } from "./scan.ts";
 
 export interface MissedProduction {
   readonly values: string;

@@ -1,8 +1,8 @@
 /** Reads the name of an environment from the conventions of paths, such as overlays/production or values-prod.yaml. */
 
 import { posix } from "node:path";
-import { PRODUCTION } from "../../base/check/production-name.js";
-import { isInside } from "./walk.js";
+import { PRODUCTION } from "../../base/check/production-name.ts";
+import { isInside } from "./walk.ts";
 
 /** The folders whose sub-folders are environments. */
 export const ENVIRONMENTS_FOLDER = /^(?:overlays?|envs?|environments?|clusters?|stages|instances)$/i;

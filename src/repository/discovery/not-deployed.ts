@@ -5,17 +5,17 @@
  */
 
 import { posix } from "node:path";
-import { PRODUCTION } from "../../base/check/production-name.js";
-import { listAt, valueAt } from "../../base/units/plain-data.js";
-import { Problems } from "../../kube/read/problems.js";
-import { isKustomization } from "../../kube/read/unrendered-sources.js";
-import { readManifestYaml } from "../../kube/read/yaml-reader.js";
-import { localPath, type RepositoryLayout, textAt } from "../deployers/context.js";
-import { deployersIn } from "../deployers/registry.js";
-import { sourceFolder } from "../environments.js";
-import type { Tree } from "../expand.js";
-import type { Release, Source } from "../types.js";
-import { foldersAbove, isInside } from "./walk.js";
+import { PRODUCTION } from "../../base/check/production-name.ts";
+import { listAt, valueAt } from "../../base/units/plain-data.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { isKustomization } from "../../kube/read/unrendered-sources.ts";
+import { readManifestYaml } from "../../kube/read/yaml-reader.ts";
+import { localPath, type RepositoryLayout, textAt } from "../deployers/context.ts";
+import { deployersIn } from "../deployers/registry.ts";
+import { sourceFolder } from "../environments.ts";
+import type { Tree } from "../expand.ts";
+import type { Release, Source } from "../types.ts";
+import { foldersAbove, isInside } from "./walk.ts";
 
 type LeavesOut = (root: Source) => boolean;
 

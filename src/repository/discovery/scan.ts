@@ -1,16 +1,16 @@
 /** Sorts the files below the checked paths into charts, kustomizations, values files and other manifests. */
 import { posix } from "node:path";
-import { PRODUCTION } from "../../base/check/production-name.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import { expandPaths, kustomizationsAt } from "../../kube/read/files.js";
-import { Problems } from "../../kube/read/problems.js";
-import { isKustomization } from "../../kube/read/unrendered-sources.js";
-import { ignoredFolderOf } from "../../scenario/init/manifests.js";
-import { parseValues, textAt, withStrings } from "../deployers/context.js";
-import { deployersIn } from "../deployers/registry.js";
-import { isOfEnvironment, isOverlayOfStage, isValuesFile, testFolderOf } from "./names.js";
-import { isProductionStage } from "./stages.js";
-import { filesIn, foldersAbove } from "./walk.js";
+import { PRODUCTION } from "../../base/check/production-name.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import { expandPaths, kustomizationsAt } from "../../kube/read/files.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { isKustomization } from "../../kube/read/unrendered-sources.ts";
+import { ignoredFolderOf } from "../../scenario/init/manifests.ts";
+import { parseValues, textAt, withStrings } from "../deployers/context.ts";
+import { deployersIn } from "../deployers/registry.ts";
+import { isOfEnvironment, isOverlayOfStage, isValuesFile, testFolderOf } from "./names.ts";
+import { isProductionStage } from "./stages.ts";
+import { filesIn, foldersAbove } from "./walk.ts";
 
 export interface FoundFolder {
   readonly folder: string;

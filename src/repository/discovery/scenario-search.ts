@@ -10,22 +10,22 @@
  * - The user names charts/shop, whose values are in environments/production/values.yaml.
  */
 import { posix } from "node:path";
-import type { Omission } from "../../base/problem.js";
-import { listAt } from "../../base/units/plain-data.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import { parseValues, textAt } from "../deployers/context.js";
-import { deployersIn } from "../deployers/registry.js";
-import { nameOf, sourceFolder } from "../environments.js";
-import type { Tree } from "../expand.js";
-import type { Checkout } from "../in-memory.js";
-import { localResources, pathIn, topKustomization } from "../render/kustomization.js";
-import type { KustomizationSource, Release, Source } from "../types.js";
-import { valuesFilesOf } from "./chart-roots.js";
-import { environmentOfPath, isOverlayOfStage, isSameEnvironment } from "./names.js";
-import { chartField, type Scan, scan } from "./scan.js";
-import { isExample, isLoadTest, isOtherStage } from "./stages.js";
-import { withoutTestData } from "./test-data.js";
-import { isInside, isSamePath } from "./walk.js";
+import type { Omission } from "../../base/problem.ts";
+import { listAt } from "../../base/units/plain-data.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import { parseValues, textAt } from "../deployers/context.ts";
+import { deployersIn } from "../deployers/registry.ts";
+import { nameOf, sourceFolder } from "../environments.ts";
+import type { Tree } from "../expand.ts";
+import type { Checkout } from "../in-memory.ts";
+import { localResources, pathIn, topKustomization } from "../render/kustomization.ts";
+import type { KustomizationSource, Release, Source } from "../types.ts";
+import { valuesFilesOf } from "./chart-roots.ts";
+import { environmentOfPath, isOverlayOfStage, isSameEnvironment } from "./names.ts";
+import { chartField, type Scan, scan } from "./scan.ts";
+import { isExample, isLoadTest, isOtherStage } from "./stages.ts";
+import { withoutTestData } from "./test-data.ts";
+import { isInside, isSamePath } from "./walk.ts";
 
 /** Scans the paths. A values file then also fits an umbrella chart by the names of its subcharts. */
 export function scanForScenario(inputs: readonly string[], from: FileSource): Scan {

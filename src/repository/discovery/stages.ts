@@ -2,8 +2,8 @@
  * Tells from a name whether something is for development, tests or staging. A wrong "yes" hides a finding of
  * production, so a name that is mixed or unclear gets a "no".
  */
-import { PRODUCTION } from "../../base/check/production-name.js";
-import { ENVIRONMENTS_FOLDER } from "./names.js";
+import { PRODUCTION } from "../../base/check/production-name.ts";
+import { ENVIRONMENTS_FOLDER } from "./names.ts";
 
 /** These are stages wherever they stand alone. */
 const STAGE = /^(?:dev(?:el(?:opment)?)?|stag(?:e|ing)|stg|test(?:ing)?|qa|uat|e2e|preprod|minikube)$/;

@@ -1,15 +1,15 @@
 /** Names what looks as if it were deployed, although no source uses it. */
 
 import { posix } from "node:path";
-import type { Omission } from "../../base/problem.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import { omittedPath } from "../../kube/read/omissions.js";
-import type { Tree } from "../expand.js";
-import { INCOMPLETE, valuesFilesIn, valuesFilesOf } from "./chart-roots.js";
-import { isPassedOver } from "./discover.js";
-import { environmentOfValues } from "./names.js";
-import { isOtherJson, type Scan } from "./scan.js";
-import { isInside, isSamePath } from "./walk.js";
+import type { Omission } from "../../base/problem.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import { omittedPath } from "../../kube/read/omissions.ts";
+import type { Tree } from "../expand.ts";
+import { INCOMPLETE, valuesFilesIn, valuesFilesOf } from "./chart-roots.ts";
+import { isPassedOver } from "./discover.ts";
+import { environmentOfValues } from "./names.ts";
+import { isOtherJson, type Scan } from "./scan.ts";
+import { isInside, isSamePath } from "./walk.ts";
 
 type IsUsed = (file: string) => boolean;
 

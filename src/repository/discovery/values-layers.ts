@@ -10,14 +10,14 @@
  * and `web`, each with both files of its folder.
  */
 import { posix } from "node:path";
-import { PRODUCTION } from "../../base/check/production-name.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import type { ChartSource } from "../types.js";
-import { chartDefaults, INCOMPLETE, releaseName, valuesFilesOf } from "./chart-roots.js";
-import { ENVIRONMENTS_FOLDER, environmentOfPath, environmentOfValues, isSameEnvironment } from "./names.js";
-import type { FoundFolder, Scan } from "./scan.js";
-import { isQualifier } from "./stages.js";
-import { isInside } from "./walk.js";
+import { PRODUCTION } from "../../base/check/production-name.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import type { ChartSource } from "../types.ts";
+import { chartDefaults, INCOMPLETE, releaseName, valuesFilesOf } from "./chart-roots.ts";
+import { ENVIRONMENTS_FOLDER, environmentOfPath, environmentOfValues, isSameEnvironment } from "./names.ts";
+import type { FoundFolder, Scan } from "./scan.ts";
+import { isQualifier } from "./stages.ts";
+import { isInside } from "./walk.ts";
 
 const COMMON_NAME = /^(?:common|shared|globals?|defaults?|all|base)$/i;
 

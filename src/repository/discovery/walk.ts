@@ -1,7 +1,7 @@
 /** Lists the files of a repository. */
 import { posix } from "node:path";
-import { sortTexts } from "../../base/units/lists.js";
-import type { FileSource } from "../../kube/read/file-source.js";
+import { sortTexts } from "../../base/units/lists.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
 
 /** Links can make the folders a cycle. */
 const DEPTH_MAX = 30;

@@ -2,13 +2,13 @@
  * Many charts add a PodDisruptionBudget as soon as a workload has several replicas. Such a budget becomes part of the
  * change, and is simulated with it.
  */
-import { textAt, valueAt } from "../../base/units/plain-data.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { changesPods, keyOfManifest } from "../../remedies/manifests/edits.js";
-import type { Change } from "../../remedies/workloads/candidates.js";
-import { selects, subjectOfManifest } from "./differences.js";
-import type { Wish, WriteAttempt } from "./placement.js";
-import type { ExpectedEdit, Mismatch } from "./verify.js";
+import { textAt, valueAt } from "../../base/units/plain-data.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import { changesPods, keyOfManifest } from "../../remedies/manifests/edits.ts";
+import type { Change } from "../../remedies/workloads/candidates.ts";
+import { selects, subjectOfManifest } from "./differences.ts";
+import type { Wish, WriteAttempt } from "./placement.ts";
+import type { ExpectedEdit, Mismatch } from "./verify.ts";
 
 /** Records the mismatch in the trial that explains it, if it is such a budget. */
 export function adoptBudget(

@@ -1,9 +1,9 @@
 /** Chooses the values of a chart that are worth a marker. A wrong guess costs nothing but its marker. */
-import { isDeepEqual, isMapping, valueAt } from "../../base/units/plain-data.js";
-import type { YamlPath } from "../../kube/read/yaml-document.js";
-import type { Assignment, ProbedChart } from "./chart-probes.js";
-import { dataIn, deepValue, entriesBelow, identityOf, isEmpty, isScalar } from "./data.js";
-import type { Need } from "./origins.js";
+import { isDeepEqual, isMapping, valueAt } from "../../base/units/plain-data.ts";
+import type { YamlPath } from "../../kube/read/yaml-document.ts";
+import type { Assignment, ProbedChart } from "./chart-probes.ts";
+import { dataIn, deepValue, entriesBelow, identityOf, isEmpty, isScalar } from "./data.ts";
+import type { Need } from "./origins.ts";
 
 export interface ValueCandidate {
   readonly path: YamlPath;

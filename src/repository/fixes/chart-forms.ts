@@ -1,12 +1,12 @@
 /** The forms in which a change can be made in a chart, best first. Only a render shows which one the chart accepts. */
-import { isDeepEqual, isMapping, mappingAt, valueAt, withValue } from "../../base/units/plain-data.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import type { Edit } from "../../remedies/manifests/edits.js";
-import type { Change } from "../../remedies/workloads/candidates.js";
-import { listOf } from "../render/documents.js";
-import { entriesBelow, identityOf } from "./data.js";
-import { nameOf } from "./differences.js";
-import type { IsReleaseLabel } from "./other-release.js";
+import { isDeepEqual, isMapping, mappingAt, valueAt, withValue } from "../../base/units/plain-data.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import type { Edit } from "../../remedies/manifests/edits.ts";
+import type { Change } from "../../remedies/workloads/candidates.ts";
+import { listOf } from "../render/documents.ts";
+import { entriesBelow, identityOf } from "./data.ts";
+import { nameOf } from "./differences.ts";
+import type { IsReleaseLabel } from "./other-release.ts";
 
 export interface Form {
   readonly simulated: Change;

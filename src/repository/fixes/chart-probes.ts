@@ -2,9 +2,9 @@
  * Finds the values of a chart that decide fields of its output. Each candidate gets a marker of its own, and one render
  * shows which marker arrives in which field. Names only choose and order the candidates.
  */
-import { isDeepEqual, isMapping, textAt, valueAt, withValue } from "../../base/units/plain-data.js";
-import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
-import { listOf } from "../render/documents.js";
+import { isDeepEqual, isMapping, textAt, valueAt, withValue } from "../../base/units/plain-data.ts";
+import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.ts";
+import { listOf } from "../render/documents.ts";
 import {
   budgetCandidates,
   budgetSwitches,
@@ -13,10 +13,10 @@ import {
   LIMITS,
   type Limit,
   type ValueCandidate,
-} from "./chart-candidates.js";
-import { deepValue, differingPaths, withDeepValue } from "./data.js";
-import { counterpartOf, selects } from "./differences.js";
-import type { Need } from "./origins.js";
+} from "./chart-candidates.ts";
+import { deepValue, differingPaths, withDeepValue } from "./data.ts";
+import { counterpartOf, selects } from "./differences.ts";
+import type { Need } from "./origins.ts";
 
 /** A value of a chart, and what it must be. Undefined removes it. */
 export interface Assignment {

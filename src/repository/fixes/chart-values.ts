@@ -1,11 +1,11 @@
 /** Reads the values of a release: each layer by itself, and all of them as the templates see them. */
 import { posix } from "node:path";
-import { isMapping, valueAt } from "../../base/units/plain-data.js";
-import type { YamlDocument } from "../../kube/read/yaml-document.js";
-import { withSetValues } from "../set-values.js";
-import type { ChartSource, Release, Render, Values } from "../types.js";
-import type { ProbedChart } from "./chart-probes.js";
-import type { SourceFiles } from "./source-files.js";
+import { isMapping, valueAt } from "../../base/units/plain-data.ts";
+import type { YamlDocument } from "../../kube/read/yaml-document.ts";
+import { withSetValues } from "../set-values.ts";
+import type { ChartSource, Release, Render, Values } from "../types.ts";
+import type { ProbedChart } from "./chart-probes.ts";
+import type { SourceFiles } from "./source-files.ts";
 
 export type Layer = Values & { readonly data: unknown; readonly isDefault?: boolean };
 

@@ -1,15 +1,15 @@
 /** Traces fields of a chart's output to its values, and those to the layers that set them. */
-import { isDeepEqual, textAt, valueAt } from "../../base/units/plain-data.js";
-import { listText } from "../../base/words.js";
-import { formatPath } from "../../kube/read/field.js";
-import { isBaseOf } from "../discovery/values-layers.js";
-import type { ChartSource, Release } from "../types.js";
-import { REPLICA_NAMES, relatedValues } from "./chart-candidates.js";
-import { type Assignment, findValues, type OwnBudget } from "./chart-probes.js";
-import { type Layer, layersOf, openChart } from "./chart-values.js";
-import { deepValue, entriesBelow, isEmpty, isScalar } from "./data.js";
-import { type Need, type Origin, type Place, together } from "./origins.js";
-import type { TraceContext } from "./trace.js";
+import { isDeepEqual, textAt, valueAt } from "../../base/units/plain-data.ts";
+import { listText } from "../../base/words.ts";
+import { formatPath } from "../../kube/read/field.ts";
+import { isBaseOf } from "../discovery/values-layers.ts";
+import type { ChartSource, Release } from "../types.ts";
+import { REPLICA_NAMES, relatedValues } from "./chart-candidates.ts";
+import { type Assignment, findValues, type OwnBudget } from "./chart-probes.ts";
+import { type Layer, layersOf, openChart } from "./chart-values.ts";
+import { deepValue, entriesBelow, isEmpty, isScalar } from "./data.ts";
+import { type Need, type Origin, type Place, together } from "./origins.ts";
+import type { TraceContext } from "./trace.ts";
 
 /** An origin that may depend on those of fields in deployers, which are traced for all releases at once. */
 export type Pending = (upward: ReadonlyMap<Need, Origin>) => Origin;

@@ -1,11 +1,11 @@
 /** Plain data in which a string may hold more YAML, like an inline patch or the `values` of an Application. */
-import { isDeepEqual, isMapping, valueAt, withValue } from "../../base/units/plain-data.js";
-import { Problems } from "../../kube/read/problems.js";
-import { writeYaml } from "../../kube/read/yaml.js";
-import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
-import { readManifestYaml } from "../../kube/read/yaml-reader.js";
-import { spliceYaml } from "../../kube/read/yaml-splice.js";
-import { withoutValue } from "../../remedies/manifests/edits.js";
+import { isDeepEqual, isMapping, valueAt, withValue } from "../../base/units/plain-data.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { writeYaml } from "../../kube/read/yaml.ts";
+import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.ts";
+import { readManifestYaml } from "../../kube/read/yaml-reader.ts";
+import { spliceYaml } from "../../kube/read/yaml-splice.ts";
+import { withoutValue } from "../../remedies/manifests/edits.ts";
 
 export function parsed(text: string, file = ""): YamlDocument[] {
   return readManifestYaml(text, file, new Problems());

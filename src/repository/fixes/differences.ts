@@ -1,13 +1,13 @@
 /** Compares a release that was rendered from edited files with what was simulated. */
-import { isDeepEqual, isMapping, textAt, valueAt } from "../../base/units/plain-data.js";
-import type { LabelSelector, Labels } from "../../kube/api/metadata.js";
-import { compileLabelSelector } from "../../kube/api/selectors.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
-import { applyEdits, type Edit, WrittenObjects } from "../../remedies/manifests/edits.js";
-import { listOf } from "../render/documents.js";
-import type { DuplicateKey, Render, Rendered, Source } from "../types.js";
-import { differingPaths, startsWith } from "./data.js";
+import { isDeepEqual, isMapping, textAt, valueAt } from "../../base/units/plain-data.ts";
+import type { LabelSelector, Labels } from "../../kube/api/metadata.ts";
+import { compileLabelSelector } from "../../kube/api/selectors.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.ts";
+import { applyEdits, type Edit, WrittenObjects } from "../../remedies/manifests/edits.ts";
+import { listOf } from "../render/documents.ts";
+import type { DuplicateKey, Render, Rendered, Source } from "../types.ts";
+import { differingPaths, startsWith } from "./data.ts";
 
 /** The path is empty if only one side has the object. */
 export interface Difference {

@@ -1,5 +1,5 @@
 /** Says why a generated or vendored file is not edited, and what to change instead. */
-import type { Generated } from "../../kube/read/generated-text.js";
+import type { Generated } from "../../kube/read/generated-text.ts";
 
 /** Says where to make a change to a generated file. */
 export function generatedText(file: string, { template, isVendored }: Generated): string {

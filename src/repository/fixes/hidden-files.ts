@@ -3,8 +3,8 @@
  * could not be committed, so production would stay as it is.
  */
 import { resolve } from "node:path";
-import { askGit } from "../render/programs.js";
-import { remembered } from "../render/repository-files.js";
+import { askGit } from "../render/programs.ts";
+import { remembered } from "../render/repository-files.ts";
 
 /** Returns a subject and a verb, such as "Git ignores", or undefined for a plain file. */
 export type HiddenBy = (file: string) => string | undefined;

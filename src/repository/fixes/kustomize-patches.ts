@@ -1,11 +1,11 @@
 /** Renders a changed object as a kustomize patch. A patch has only what changes, because the rest can hold credentials. */
 
-import { isDeepEqual, isMapping, mappingAt, valueAt } from "../../base/units/plain-data.js";
-import { groupOf } from "../../kube/read/api-groups.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { writeYaml } from "../../kube/read/yaml.js";
-import type { YamlPath } from "../../kube/read/yaml-document.js";
-import type { ObjectChange } from "../../remedies/manifests/edits.js";
+import { isDeepEqual, isMapping, mappingAt, valueAt } from "../../base/units/plain-data.ts";
+import { groupOf } from "../../kube/read/api-groups.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import { writeYaml } from "../../kube/read/yaml.ts";
+import type { YamlPath } from "../../kube/read/yaml-document.ts";
+import type { ObjectChange } from "../../remedies/manifests/edits.ts";
 
 /** The API groups of the edited kinds for which kustomize has a schema. In other kinds, a merge replaces every list. */
 const BUILT_IN_GROUPS: ReadonlySet<string> = new Set(["", "apps", "batch"]);

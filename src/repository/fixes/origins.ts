@@ -1,8 +1,8 @@
 /** The terms in which a field of a rendered object is traced to the files that people edit. */
-import type { Location } from "../../base/check/result.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
-import type { Release } from "../types.js";
+import type { Location } from "../../base/check/result.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.ts";
+import type { Release } from "../types.ts";
 
 /** A field to trace, and the value that it should get. */
 export interface Need {

@@ -8,8 +8,8 @@
  * - Flux or Argo CD also uses the file for another cluster or stage.
  */
 import { posix } from "node:path";
-import { present } from "../../base/assert.js";
-import { isDeepEqual } from "../../base/units/plain-data.js";
+import { present } from "../../base/assert.ts";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
 import {
   type DeployedRelease,
   Deployments,
@@ -18,17 +18,17 @@ import {
   isForOtherStage,
   lastValuesOf,
   usesValues,
-} from "../deployments.js";
-import { valuesFilesIn, valuesFilesOf } from "../discovery/chart-roots.js";
-import { environmentOfPath, isSameEnvironment } from "../discovery/names.js";
-import type { FoundFolder, Scan } from "../discovery/scan.js";
-import { parentChartsOf, scanForScenario } from "../discovery/scenario-search.js";
-import { valuesLayers } from "../discovery/values-layers.js";
-import { isSamePath } from "../discovery/walk.js";
-import type { Checkout } from "../in-memory.js";
-import type { ScenarioSource } from "../scenario-sources.js";
-import type { Release, Source } from "../types.js";
-import { lineageOf, rootOf } from "./verify.js";
+} from "../deployments.ts";
+import { valuesFilesIn, valuesFilesOf } from "../discovery/chart-roots.ts";
+import { environmentOfPath, isSameEnvironment } from "../discovery/names.ts";
+import type { FoundFolder, Scan } from "../discovery/scan.ts";
+import { parentChartsOf, scanForScenario } from "../discovery/scenario-search.ts";
+import { valuesLayers } from "../discovery/values-layers.ts";
+import { isSamePath } from "../discovery/walk.ts";
+import type { Checkout } from "../in-memory.ts";
+import type { ScenarioSource } from "../scenario-sources.ts";
+import type { Release, Source } from "../types.ts";
+import { lineageOf, rootOf } from "./verify.ts";
 
 type Reading = readonly [file: string, reader: string];
 

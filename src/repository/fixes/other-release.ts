@@ -2,11 +2,11 @@
  * The name of a release is often only the check's guess, and a chart is installed under many names. An edit must
  * therefore not depend on that name. A second render under another name shows what does.
  */
-import { isDeepEqual, isMapping, textAt, valueAt } from "../../base/units/plain-data.js";
-import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
-import type { ChartSource, EditedTexts, Render } from "../types.js";
-import { entriesBelow, identityOf, isScalar } from "./data.js";
-import { type Difference, isSelectedBy, nameOf, podLabelsOf } from "./differences.js";
+import { isDeepEqual, isMapping, textAt, valueAt } from "../../base/units/plain-data.ts";
+import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.ts";
+import type { ChartSource, EditedTexts, Render } from "../types.ts";
+import { entriesBelow, identityOf, isScalar } from "./data.ts";
+import { type Difference, isSelectedBy, nameOf, podLabelsOf } from "./differences.ts";
 
 /** Whether one of a workload's own labels has another value in another release. */
 export type IsReleaseLabel = (key: string, value: unknown) => boolean;

@@ -1,12 +1,12 @@
 /** Lists the places in a kustomization's files that may set a field. It only preselects: kustomize itself decides. */
 import { posix } from "node:path";
-import { isMapping, textAt, valueAt } from "../../base/units/plain-data.js";
-import type { YamlPath } from "../../kube/read/yaml-document.js";
-import { listOf, originalPath } from "../render/documents.js";
-import type { Release } from "../types.js";
-import { dataIn, startsWith } from "./data.js";
-import type { Need, Spot } from "./origins.js";
-import type { SourceFiles } from "./source-files.js";
+import { isMapping, textAt, valueAt } from "../../base/units/plain-data.ts";
+import type { YamlPath } from "../../kube/read/yaml-document.ts";
+import { listOf, originalPath } from "../render/documents.ts";
+import type { Release } from "../types.ts";
+import { dataIn, startsWith } from "./data.ts";
+import type { Need, Spot } from "./origins.ts";
+import type { SourceFiles } from "./source-files.ts";
 
 export interface Setter extends Spot {
   /** The kustomization or the deployer that has the patch. A base has none. */

@@ -1,15 +1,15 @@
 /** Traces fields of a kustomization's output to the `replicas`, the patch or the base that decides them. */
 import { posix } from "node:path";
-import { textAt, valueAt, withValue } from "../../base/units/plain-data.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { isKustomization } from "../../kube/read/unrendered-sources.js";
-import type { KustomizationSource, Release } from "../types.js";
-import { deepValue, isScalar, stringDepth } from "./data.js";
-import { counterpartOf } from "./differences.js";
-import type { Need, Origin, Spot } from "./origins.js";
-import { patchesIn, type Setter, settersOf } from "./overlay-setters.js";
-import type { SourceFiles } from "./source-files.js";
-import type { TraceContext } from "./trace.js";
+import { textAt, valueAt, withValue } from "../../base/units/plain-data.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import { isKustomization } from "../../kube/read/unrendered-sources.ts";
+import type { KustomizationSource, Release } from "../types.ts";
+import { deepValue, isScalar, stringDepth } from "./data.ts";
+import { counterpartOf } from "./differences.ts";
+import type { Need, Origin, Spot } from "./origins.ts";
+import { patchesIn, type Setter, settersOf } from "./overlay-setters.ts";
+import type { SourceFiles } from "./source-files.ts";
+import type { TraceContext } from "./trace.ts";
 
 export async function traceOverlay(
   release: Release,

@@ -5,16 +5,16 @@
  * field, which then moves on to its next form or route. If the culprit is unclear, the workloads concerned try one
  * change in each round. If it is still unclear, the suspects are tried again one at a time.
  */
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import { formatPath } from "../../kube/read/field.js";
-import type { Change } from "../../remedies/workloads/candidates.js";
-import type { Environment, Release } from "../types.js";
-import { adoptBudget, outcomesOf } from "./added-budgets.js";
-import { identityOf, startsWith } from "./data.js";
-import type { Origin, Route, Write } from "./origins.js";
-import type { SourceFiles } from "./source-files.js";
-import { type ExpectedEdit, lineageOf, type Mismatch, type Verify } from "./verify.js";
-import type { Variant } from "./wishes.js";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import { formatPath } from "../../kube/read/field.ts";
+import type { Change } from "../../remedies/workloads/candidates.ts";
+import type { Environment, Release } from "../types.ts";
+import { adoptBudget, outcomesOf } from "./added-budgets.ts";
+import { identityOf, startsWith } from "./data.ts";
+import type { Origin, Route, Write } from "./origins.ts";
+import type { SourceFiles } from "./source-files.ts";
+import { type ExpectedEdit, lineageOf, type Mismatch, type Verify } from "./verify.ts";
+import type { Variant } from "./wishes.ts";
 
 /** One form of a change in one environment. */
 export interface Wish extends Omit<Variant, "needs"> {

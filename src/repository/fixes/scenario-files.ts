@@ -5,31 +5,31 @@
  * - The `set` of an entry can be edited. Until the patch is made, it is a file whose name is its place in the scenario.
  * - A write whose lines may hold a credential is not made, because the patch could not show it.
  */
-import { present } from "../../base/assert.js";
-import { mappingAt, textAt, valueAt } from "../../base/units/plain-data.js";
-import { formatPath } from "../../kube/read/field.js";
-import type { YamlPath } from "../../kube/read/yaml-document.js";
-import type { EditedFiles } from "../../remedies/fixes/files.js";
-import { wordsOf } from "../../remedies/manifests/credentials.js";
-import { type Edit, keyOfManifest, WrittenObjects } from "../../remedies/manifests/edits.js";
-import { privateSourceLines, publicWordsOf } from "../../remedies/manifests/source-credentials.js";
-import { changesOf } from "../../remedies/patch/changes.js";
-import { patchOf, type SourcePatch } from "../../remedies/patch/patch.js";
-import { hasOwnObjects } from "../../scenario/compile/cluster-specs.js";
-import { renderingOf, sourceEntries } from "../../scenario/rendered-sources.js";
-import { ownPathsOf } from "../given-sources.js";
-import { remembered } from "../render/repository-files.js";
-import { type ScenarioSource, scenarioSources } from "../scenario-sources.js";
-import type { EditedTexts, Environment, Source } from "../types.js";
-import { identityOf, withDeepValue } from "./data.js";
-import { type Need, type Origin, type Route, together, type Write } from "./origins.js";
-import { defaultsOf, type OtherReaders, otherReadersOf } from "./other-readers.js";
-import { type PlacedWrites, place, type Wish } from "./placement.js";
-import type { Share } from "./scenario-shares.js";
-import type { Edited, SourceFiles } from "./source-files.js";
-import { trace } from "./trace.js";
-import { lineageOf, type Verify, verifier } from "./verify.js";
-import { RenderedObjects } from "./wishes.js";
+import { present } from "../../base/assert.ts";
+import { mappingAt, textAt, valueAt } from "../../base/units/plain-data.ts";
+import { formatPath } from "../../kube/read/field.ts";
+import type { YamlPath } from "../../kube/read/yaml-document.ts";
+import type { EditedFiles } from "../../remedies/fixes/files.ts";
+import { wordsOf } from "../../remedies/manifests/credentials.ts";
+import { type Edit, keyOfManifest, WrittenObjects } from "../../remedies/manifests/edits.ts";
+import { privateSourceLines, publicWordsOf } from "../../remedies/manifests/source-credentials.ts";
+import { changesOf } from "../../remedies/patch/changes.ts";
+import { patchOf, type SourcePatch } from "../../remedies/patch/patch.ts";
+import { hasOwnObjects } from "../../scenario/compile/cluster-specs.ts";
+import { renderingOf, sourceEntries } from "../../scenario/rendered-sources.ts";
+import { ownPathsOf } from "../given-sources.ts";
+import { remembered } from "../render/repository-files.ts";
+import { type ScenarioSource, scenarioSources } from "../scenario-sources.ts";
+import type { EditedTexts, Environment, Source } from "../types.ts";
+import { identityOf, withDeepValue } from "./data.ts";
+import { type Need, type Origin, type Route, together, type Write } from "./origins.ts";
+import { defaultsOf, type OtherReaders, otherReadersOf } from "./other-readers.ts";
+import { type PlacedWrites, place, type Wish } from "./placement.ts";
+import type { Share } from "./scenario-shares.ts";
+import type { Edited, SourceFiles } from "./source-files.ts";
+import { trace } from "./trace.ts";
+import { lineageOf, type Verify, verifier } from "./verify.ts";
+import { RenderedObjects } from "./wishes.ts";
 
 const OPENED = new WeakMap<EditedFiles["opened"], EditableSources>();
 

@@ -3,15 +3,15 @@
  * belongs to the last change that has edited it. With replicas 1 -> 2 and then 2 -> 3, the first change has no share, and the
  * second sets 3.
  */
-import { present } from "../../base/assert.js";
-import type { YamlDocument } from "../../kube/read/yaml-document.js";
-import type { ChangeSet } from "../../remedies/fixes/change-set.js";
-import type { Change } from "../../remedies/fixes/fix.js";
-import { type Edit, editedObject } from "../../remedies/manifests/edits.js";
-import { netChanges } from "../../remedies/patch/changes.js";
-import { startsWith } from "./data.js";
-import { podLabelsOf, subjectOfManifest } from "./differences.js";
-import type { EditableSource } from "./scenario-files.js";
+import { present } from "../../base/assert.ts";
+import type { YamlDocument } from "../../kube/read/yaml-document.ts";
+import type { ChangeSet } from "../../remedies/fixes/change-set.ts";
+import type { Change } from "../../remedies/fixes/fix.ts";
+import { type Edit, editedObject } from "../../remedies/manifests/edits.ts";
+import { netChanges } from "../../remedies/patch/changes.ts";
+import { startsWith } from "./data.ts";
+import { podLabelsOf, subjectOfManifest } from "./differences.ts";
+import type { EditableSource } from "./scenario-files.ts";
 
 /** What one change does to one object of a source. */
 export interface Share {

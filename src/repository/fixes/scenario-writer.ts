@@ -13,18 +13,18 @@
  * finds `replicaCount`, and no value for the spread, but `affinity`. The spread is revised to a podAntiAffinity. The second round
  * renders exactly that, so the candidate is simulated with it.
  */
-import { present } from "../../base/assert.js";
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import type { ChangeSet } from "../../remedies/fixes/change-set.js";
-import type { EditedFiles } from "../../remedies/fixes/files.js";
-import type { Change } from "../../remedies/fixes/fix.js";
-import type { Revision } from "../../remedies/fixes/revisions.js";
-import type { Edit } from "../../remedies/manifests/edits.js";
-import type { SourcePatch } from "../../remedies/patch/patch.js";
-import { outcomesOf } from "./added-budgets.js";
-import { type Wish, type WriteAttempt, writesOf } from "./placement.js";
-import { type EditableSource, editableSources } from "./scenario-files.js";
-import { editsOverlap, type Share, sharesOf } from "./scenario-shares.js";
+import { present } from "../../base/assert.ts";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import type { ChangeSet } from "../../remedies/fixes/change-set.ts";
+import type { EditedFiles } from "../../remedies/fixes/files.ts";
+import type { Change } from "../../remedies/fixes/fix.ts";
+import type { Revision } from "../../remedies/fixes/revisions.ts";
+import type { Edit } from "../../remedies/manifests/edits.ts";
+import type { SourcePatch } from "../../remedies/patch/patch.ts";
+import { outcomesOf } from "./added-budgets.ts";
+import { type Wish, type WriteAttempt, writesOf } from "./placement.ts";
+import { type EditableSource, editableSources } from "./scenario-files.ts";
+import { editsOverlap, type Share, sharesOf } from "./scenario-shares.ts";
 
 /** A revision can change what the later fixes propose. After this many rounds, a change that is still revised is work by hand. */
 const ROUNDS_MAX = 4;

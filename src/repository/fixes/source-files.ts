@@ -1,28 +1,28 @@
 /** The files of a repository as things to edit: where a field is written, and what the files hold after some writes. */
 
 import { posix } from "node:path";
-import { isDeepEqual, valueAt } from "../../base/units/plain-data.js";
-import { decodeText, encodeLike } from "../../base/units/text.js";
-import { formatPath } from "../../kube/read/field.js";
-import { generatedMarkOf } from "../../kube/read/generated-text.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { formatProblem } from "../../kube/read/problems.js";
-import { isEncryptedDocument } from "../../kube/read/sops.js";
-import { undecodedError } from "../../kube/read/undecoded.js";
-import { writeYaml } from "../../kube/read/yaml.js";
-import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
-import { WrittenObjects } from "../../remedies/manifests/edits.js";
-import { type EditedFile, type EditOptions, editFile } from "../../remedies/manifests/in-place.js";
-import type { Blocked } from "../expand.js";
-import { listOf } from "../render/documents.js";
-import { type Disk, isInside, remembered } from "../render/repository-files.js";
-import type { EditedTexts } from "../types.js";
-import { deepValue, identityOf, parsed, stringDepth, withDeepValue } from "./data.js";
-import { nameOf } from "./differences.js";
-import { generatedText } from "./generated-files.js";
-import type { HiddenBy } from "./hidden-files.js";
-import { patchOf } from "./kustomize-patches.js";
-import type { Origin, Place, Spot, Write } from "./origins.js";
+import { isDeepEqual, valueAt } from "../../base/units/plain-data.ts";
+import { decodeText, encodeLike } from "../../base/units/text.ts";
+import { formatPath } from "../../kube/read/field.ts";
+import { generatedMarkOf } from "../../kube/read/generated-text.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import { formatProblem } from "../../kube/read/problems.ts";
+import { isEncryptedDocument } from "../../kube/read/sops.ts";
+import { undecodedError } from "../../kube/read/undecoded.ts";
+import { writeYaml } from "../../kube/read/yaml.ts";
+import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.ts";
+import { WrittenObjects } from "../../remedies/manifests/edits.ts";
+import { type EditedFile, type EditOptions, editFile } from "../../remedies/manifests/in-place.ts";
+import type { Blocked } from "../expand.ts";
+import { listOf } from "../render/documents.ts";
+import { type Disk, isInside, remembered } from "../render/repository-files.ts";
+import type { EditedTexts } from "../types.ts";
+import { deepValue, identityOf, parsed, stringDepth, withDeepValue } from "./data.ts";
+import { nameOf } from "./differences.ts";
+import { generatedText } from "./generated-files.ts";
+import type { HiddenBy } from "./hidden-files.ts";
+import { patchOf } from "./kustomize-patches.ts";
+import type { Origin, Place, Spot, Write } from "./origins.ts";
 
 export interface Edited {
   readonly files: readonly EditedFile[];

@@ -1,11 +1,11 @@
 /** Traces fields of rendered objects to their sources, upward through the deployers as far as necessary. */
-import type { YamlDocument } from "../../kube/read/yaml-document.js";
-import type { Release, Render } from "../types.js";
-import { type Pending, traceChart } from "./charts.js";
-import { deepValue, isScalar } from "./data.js";
-import type { Need, Origin } from "./origins.js";
-import { besideBase, traceOverlay } from "./overlays.js";
-import type { SourceFiles } from "./source-files.js";
+import type { YamlDocument } from "../../kube/read/yaml-document.ts";
+import type { Release, Render } from "../types.ts";
+import { type Pending, traceChart } from "./charts.ts";
+import { deepValue, isScalar } from "./data.ts";
+import type { Need, Origin } from "./origins.ts";
+import { besideBase, traceOverlay } from "./overlays.ts";
+import type { SourceFiles } from "./source-files.ts";
 
 export interface TraceContext {
   readonly files: SourceFiles;

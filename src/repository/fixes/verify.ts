@@ -1,14 +1,14 @@
 /** Renders the whole repository from edited files, and lists what is not as simulated. */
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import type { Edit } from "../../remedies/manifests/edits.js";
-import { filesOfRelease } from "../discovery/discover.js";
-import { isInside } from "../discovery/walk.js";
-import type { Tree } from "../expand.js";
-import { remembered } from "../render/repository-files.js";
-import type { ChartSource, EditedTexts, Environment, Release, Repository, Source } from "../types.js";
-import { identityOf, startsWith } from "./data.js";
-import { type Difference, differences, nameOf, newDuplicateKeys, noiseOf } from "./differences.js";
-import { differencesInOtherRelease } from "./other-release.js";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import type { Edit } from "../../remedies/manifests/edits.ts";
+import { filesOfRelease } from "../discovery/discover.ts";
+import { isInside } from "../discovery/walk.ts";
+import type { Tree } from "../expand.ts";
+import { remembered } from "../render/repository-files.ts";
+import type { ChartSource, EditedTexts, Environment, Release, Repository, Source } from "../types.ts";
+import { identityOf, startsWith } from "./data.ts";
+import { type Difference, differences, nameOf, newDuplicateKeys, noiseOf } from "./differences.ts";
+import { differencesInOtherRelease } from "./other-release.ts";
 
 export interface ExpectedEdit {
   readonly environment: Environment;

@@ -1,9 +1,9 @@
 /** Turns the findings and changes of an environment into the fields that must be traced. */
-import { isMapping, mappingAt, textAt, valueAt } from "../../base/units/plain-data.js";
-import { type Edit, editedObject, keyOfManifest, type ObjectField } from "../../remedies/manifests/edits.js";
-import type { Change } from "../../remedies/workloads/candidates.js";
-import { objectsOf } from "../render/documents.js";
-import type { Environment, Release, Render } from "../types.js";
+import { isMapping, mappingAt, textAt, valueAt } from "../../base/units/plain-data.ts";
+import { type Edit, editedObject, keyOfManifest, type ObjectField } from "../../remedies/manifests/edits.ts";
+import type { Change } from "../../remedies/workloads/candidates.ts";
+import { objectsOf } from "../render/documents.ts";
+import type { Environment, Release, Render } from "../types.ts";
 import {
   asItIs,
   budgetForms,
@@ -11,12 +11,12 @@ import {
   selectorForms,
   setsBudgetLimit,
   writesSelector,
-} from "./chart-forms.js";
-import { differingPaths } from "./data.js";
-import { selects, subjectOfManifest } from "./differences.js";
-import type { Need } from "./origins.js";
-import { releaseLabelsOf } from "./other-release.js";
-import type { ExpectedEdit } from "./verify.js";
+} from "./chart-forms.ts";
+import { differingPaths } from "./data.ts";
+import { selects, subjectOfManifest } from "./differences.ts";
+import type { Need } from "./origins.ts";
+import { releaseLabelsOf } from "./other-release.ts";
+import type { ExpectedEdit } from "./verify.ts";
 
 /** One form in which a change can be made. */
 export interface Variant {

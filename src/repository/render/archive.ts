@@ -1,8 +1,8 @@
 /** Unpacks a packaged chart, so that its files get the same inspection as those of a folder. */
 import { gunzipSync } from "node:zlib";
 import { Parser } from "tar/core";
-import { attempt } from "../../kube/read/files.js";
-import { RenderFailure } from "./failure.js";
+import { attempt } from "../../kube/read/files.ts";
+import { RenderFailure } from "./failure.ts";
 
 /** Helm's own limit for an unpacked chart. */
 export const CHART_BYTES_MAX = 100 << 20;

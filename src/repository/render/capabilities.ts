@@ -3,13 +3,13 @@
  * reads from the API server. Without a cluster, Helm has no kinds, but every version that Kubernetes ever had.
  */
 
-import { mappingAt, textAt, valueAt } from "../../base/units/plain-data.js";
-import { decodeText } from "../../base/units/text.js";
-import { Problems } from "../../kube/read/problems.js";
-import { readManifestYaml } from "../../kube/read/yaml-reader.js";
-import type { HelmOptions } from "../types.js";
-import type { ChartStage } from "./chart-stage.js";
-import { listOf } from "./documents.js";
+import { mappingAt, textAt, valueAt } from "../../base/units/plain-data.ts";
+import { decodeText } from "../../base/units/text.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { readManifestYaml } from "../../kube/read/yaml-reader.ts";
+import type { HelmOptions } from "../types.ts";
+import type { ChartStage } from "./chart-stage.ts";
+import { listOf } from "./documents.ts";
 
 /** What Kubernetes 1.34 serves by default. */
 const SERVED = Object.entries({

@@ -1,11 +1,11 @@
 /** Reads the files of one chart from a folder or an archive. */
 
 import { posix } from "node:path";
-import type { Omission } from "../../base/problem.js";
-import { omittedPath } from "../../kube/read/omissions.js";
-import { unpackChart } from "./archive.js";
-import { missingPath, RenderFailure } from "./failure.js";
-import type { RepositoryFiles } from "./repository-files.js";
+import type { Omission } from "../../base/problem.ts";
+import { omittedPath } from "../../kube/read/omissions.ts";
+import { unpackChart } from "./archive.ts";
+import { missingPath, RenderFailure } from "./failure.ts";
+import type { RepositoryFiles } from "./repository-files.ts";
 
 export interface ChartFile {
   readonly bytes: Uint8Array;

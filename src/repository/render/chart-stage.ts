@@ -5,25 +5,25 @@
  */
 
 import { posix } from "node:path";
-import type { Omission } from "../../base/problem.js";
-import { textAt } from "../../base/units/plain-data.js";
-import { decodeText } from "../../base/units/text.js";
-import { encryptionOf } from "../../kube/read/encrypted-files.js";
-import { omittedPath } from "../../kube/read/omissions.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import type { RemoteChart } from "../types.js";
-import { CHART_BYTES_MAX } from "./archive.js";
+import type { Omission } from "../../base/problem.ts";
+import { textAt } from "../../base/units/plain-data.ts";
+import { decodeText } from "../../base/units/text.ts";
+import { encryptionOf } from "../../kube/read/encrypted-files.ts";
+import { omittedPath } from "../../kube/read/omissions.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import type { RemoteChart } from "../types.ts";
+import { CHART_BYTES_MAX } from "./archive.ts";
 import {
   type ChartFile,
   type ChartFiles,
   chartInFolder,
   selfContainedSchema,
   subchartsOf,
-} from "./chart-files.js";
-import { listOf, parseMapping } from "./documents.js";
-import { RenderFailure } from "./failure.js";
-import type { Stage } from "./programs.js";
-import type { RepositoryFiles } from "./repository-files.js";
+} from "./chart-files.ts";
+import { listOf, parseMapping } from "./documents.ts";
+import { RenderFailure } from "./failure.ts";
+import type { Stage } from "./programs.ts";
+import type { RepositoryFiles } from "./repository-files.ts";
 
 export type Download = (chart: RemoteChart) => Promise<ChartFiles>;
 

@@ -1,16 +1,16 @@
 /** Reads the files of a source, and gives rendered objects their positions in those files. */
 
-import type { Omission, Problem } from "../../base/problem.js";
-import { isMapping, textAt, valueAt } from "../../base/units/plain-data.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import { readDocuments } from "../../kube/read/json-documents.js";
-import { CLUSTER_SCOPED, omittedPath } from "../../kube/read/omissions.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { Problems } from "../../kube/read/problems.js";
-import { isUndecodedError } from "../../kube/read/undecoded.js";
-import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
-import { readManifestYaml } from "../../kube/read/yaml-reader.js";
-import { RenderFailure } from "./failure.js";
+import type { Omission, Problem } from "../../base/problem.ts";
+import { isMapping, textAt, valueAt } from "../../base/units/plain-data.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import { readDocuments } from "../../kube/read/json-documents.ts";
+import { CLUSTER_SCOPED, omittedPath } from "../../kube/read/omissions.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { isUndecodedError } from "../../kube/read/undecoded.ts";
+import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.ts";
+import { readManifestYaml } from "../../kube/read/yaml-reader.ts";
+import { RenderFailure } from "./failure.ts";
 
 /** A file with an error has no documents, and is added to `gaps`. */
 export function readPlainFile(file: string, from: FileSource, gaps: Omission[]): YamlDocument[] {

@@ -1,13 +1,13 @@
 /** Downloads charts with `helm pull`, once each, and only if the user asked for it. */
 
-import type { RemoteChart } from "../types.js";
-import { chartInArchive } from "./chart-files.js";
-import type { Download } from "./chart-stage.js";
-import { RenderFailure } from "./failure.js";
-import { downloadMessage } from "./helm-wording.js";
-import { withoutCredentials } from "./kustomization.js";
-import type { Programs } from "./programs.js";
-import type { RendererOptions } from "./renderer.js";
+import type { RemoteChart } from "../types.ts";
+import { chartInArchive } from "./chart-files.ts";
+import type { Download } from "./chart-stage.ts";
+import { RenderFailure } from "./failure.ts";
+import { downloadMessage } from "./helm-wording.ts";
+import { withoutCredentials } from "./kustomization.ts";
+import type { Programs } from "./programs.ts";
+import type { RendererOptions } from "./renderer.ts";
 
 type DownloadOptions = Pick<RendererOptions, "fetch" | "isForScenario">;
 

@@ -1,4 +1,4 @@
-import type { Rendered } from "../types.js";
+import type { Rendered } from "../types.ts";
 
 /** Ends the rendering of one source. The message is the `failure` of the result. */
 export class RenderFailure extends Error {

@@ -2,7 +2,7 @@
  * What may be quoted from an error of Helm: its own phrases, and the names and messages in the chart's code. The forms
  * are those of pkg/engine/engine.go in Helm 3 and 4, and of Go's text/template.
  */
-import { anyOf, errorIn, FIELD_NAME, type Phrase, quoteError } from "./messages.js";
+import { anyOf, errorIn, FIELD_NAME, type Phrase, quoteError } from "./messages.ts";
 
 /** The texts of a chart's files, by the names that Helm gives them. */
 export type ChartTexts = ReadonlyMap<string, string>;

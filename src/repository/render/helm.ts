@@ -1,30 +1,30 @@
 /** Renders a chart with `helm template`. */
 
 import { createHash } from "node:crypto";
-import type { Omission } from "../../base/problem.js";
-import { mappingAt, textAt } from "../../base/units/plain-data.js";
-import { decodeText } from "../../base/units/text.js";
-import { listText } from "../../base/words.js";
-import { encryptionOf } from "../../kube/read/encrypted-files.js";
-import { omittedPath } from "../../kube/read/omissions.js";
-import { Problems } from "../../kube/read/problems.js";
-import { isUndecodedError } from "../../kube/read/undecoded.js";
-import { writeYaml } from "../../kube/read/yaml.js";
-import type { YamlDocument } from "../../kube/read/yaml-document.js";
-import { readManifestYaml } from "../../kube/read/yaml-reader.js";
-import type { ChartSource, DuplicateKey, Values } from "../types.js";
-import { apiVersionsFor, hideRemovedVersions } from "./capabilities.js";
-import { chartInFolder } from "./chart-files.js";
-import { ChartStage, type Download } from "./chart-stage.js";
-import { objectsOf } from "./documents.js";
-import { missingPath, missingProgram, type Output, RenderFailure } from "./failure.js";
-import { helmMessage } from "./helm-wording.js";
-import { missingValuesIn } from "./missing-values.js";
-import { withPlaceholders } from "./placeholders.js";
-import type { Programs } from "./programs.js";
-import { withFixedCalls } from "./random-calls.js";
-import type { RepositoryFiles } from "./repository-files.js";
-import { positionInTemplate } from "./template-lines.js";
+import type { Omission } from "../../base/problem.ts";
+import { mappingAt, textAt } from "../../base/units/plain-data.ts";
+import { decodeText } from "../../base/units/text.ts";
+import { listText } from "../../base/words.ts";
+import { encryptionOf } from "../../kube/read/encrypted-files.ts";
+import { omittedPath } from "../../kube/read/omissions.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { isUndecodedError } from "../../kube/read/undecoded.ts";
+import { writeYaml } from "../../kube/read/yaml.ts";
+import type { YamlDocument } from "../../kube/read/yaml-document.ts";
+import { readManifestYaml } from "../../kube/read/yaml-reader.ts";
+import type { ChartSource, DuplicateKey, Values } from "../types.ts";
+import { apiVersionsFor, hideRemovedVersions } from "./capabilities.ts";
+import { chartInFolder } from "./chart-files.ts";
+import { ChartStage, type Download } from "./chart-stage.ts";
+import { objectsOf } from "./documents.ts";
+import { missingPath, missingProgram, type Output, RenderFailure } from "./failure.ts";
+import { helmMessage } from "./helm-wording.ts";
+import { missingValuesIn } from "./missing-values.ts";
+import { withPlaceholders } from "./placeholders.ts";
+import type { Programs } from "./programs.ts";
+import { withFixedCalls } from "./random-calls.ts";
+import type { RepositoryFiles } from "./repository-files.ts";
+import { positionInTemplate } from "./template-lines.ts";
 
 export interface RenderContext {
   readonly from: RepositoryFiles;

@@ -1,15 +1,15 @@
 /** Reads the kustomization of a folder, for both the renderer that runs kustomize and the one that does not. */
 
 import { posix } from "node:path";
-import type { Omission } from "../../base/problem.js";
-import { isMapping, textAt } from "../../base/units/plain-data.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import { omittedPath } from "../../kube/read/omissions.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { isKustomization, isRemoteReference } from "../../kube/read/unrendered-sources.js";
-import type { KustomizationSource } from "../types.js";
-import { listOf, parseMapping, readPlainFile } from "./documents.js";
-import { missingPath, RenderFailure } from "./failure.js";
+import type { Omission } from "../../base/problem.ts";
+import { isMapping, textAt } from "../../base/units/plain-data.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import { omittedPath } from "../../kube/read/omissions.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import { isKustomization, isRemoteReference } from "../../kube/read/unrendered-sources.ts";
+import type { KustomizationSource } from "../types.ts";
+import { listOf, parseMapping, readPlainFile } from "./documents.ts";
+import { missingPath, RenderFailure } from "./failure.ts";
 
 export interface Kustomization {
   readonly folder: string;

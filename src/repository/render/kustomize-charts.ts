@@ -3,12 +3,12 @@
  * repository's text to helm as arguments, so they are rendered like any other chart and become resources.
  */
 import { posix } from "node:path";
-import { isMapping, textAt, valueAt } from "../../base/units/plain-data.js";
-import type { Values } from "../types.js";
-import { listOf } from "./documents.js";
-import type { Output } from "./failure.js";
-import { type RenderContext, renderChart } from "./helm.js";
-import { type Kustomization, pathIn } from "./kustomization.js";
+import { isMapping, textAt, valueAt } from "../../base/units/plain-data.ts";
+import type { Values } from "../types.ts";
+import { listOf } from "./documents.ts";
+import type { Output } from "./failure.ts";
+import { type RenderContext, renderChart } from "./helm.ts";
+import { type Kustomization, pathIn } from "./kustomization.ts";
 
 /** Follows HelmChartInflationGenerator of kustomize v5.8. `namespace` is that of the nearest kustomization with one. */
 export function renderHelmChart(

@@ -2,8 +2,8 @@
  * The fields in which kustomize takes a path or a URL. They are the arguments of `Loader.Load` in
  * kubernetes-sigs/kustomize v5.8: api/internal/{target,builtins,accumulator}, api/kv and api/krusty.
  */
-import { isMapping } from "../../base/units/plain-data.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
+import { isMapping } from "../../base/units/plain-data.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
 
 /** `source` is `[KEY=]PATH`, and `patch` is a path or the patch itself. Lists are looked through. */
 export type Reference = "file" | "source" | "patch";

@@ -5,20 +5,20 @@
  */
 
 import { posix } from "node:path";
-import type { Omission } from "../../base/problem.js";
-import { textAt } from "../../base/units/plain-data.js";
-import { encryptionOf } from "../../kube/read/encrypted-files.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import { omittedPath } from "../../kube/read/omissions.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { SOPS_ADVICE } from "../../kube/read/sops.js";
-import { isRemoteReference } from "../../kube/read/unrendered-sources.js";
-import { writeYaml } from "../../kube/read/yaml.js";
-import { generatedDocument, type YamlDocument } from "../../kube/read/yaml-document.js";
-import { OF_HELM_CHARTS, unappliedFields } from "../deployers/fields.js";
-import { listOf, objectsOf, parseRequired, readPlainFile } from "./documents.js";
-import { missingPath, RenderFailure } from "./failure.js";
-import type { RenderContext } from "./helm.js";
+import type { Omission } from "../../base/problem.ts";
+import { textAt } from "../../base/units/plain-data.ts";
+import { encryptionOf } from "../../kube/read/encrypted-files.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import { omittedPath } from "../../kube/read/omissions.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import { SOPS_ADVICE } from "../../kube/read/sops.ts";
+import { isRemoteReference } from "../../kube/read/unrendered-sources.ts";
+import { writeYaml } from "../../kube/read/yaml.ts";
+import { generatedDocument, type YamlDocument } from "../../kube/read/yaml-document.ts";
+import { OF_HELM_CHARTS, unappliedFields } from "../deployers/fields.ts";
+import { listOf, objectsOf, parseRequired, readPlainFile } from "./documents.ts";
+import { missingPath, RenderFailure } from "./failure.ts";
+import type { RenderContext } from "./helm.ts";
 import {
   entriesOf,
   includedKustomization,
@@ -26,8 +26,8 @@ import {
   localResources,
   pathIn,
   remoteResource,
-} from "./kustomization.js";
-import { renderHelmChart } from "./kustomize-charts.js";
+} from "./kustomization.ts";
+import { renderHelmChart } from "./kustomize-charts.ts";
 import {
   INCLUDING,
   OF_BUILTIN,
@@ -35,8 +35,8 @@ import {
   type Reference,
   withKeysSpelt,
   withReferencesReplaced,
-} from "./kustomize-references.js";
-import type { Stage } from "./programs.js";
+} from "./kustomize-references.ts";
+import type { Stage } from "./programs.ts";
 
 export const STAGED_NAME = /staged-\d+/g;
 const FILES_MAX = 20_000;

@@ -1,5 +1,5 @@
 /** What may be quoted from an error of kustomize. The phrases are from runs of kustomize v5.8. */
-import { anyOf, errorIn, quoteError } from "./messages.js";
+import { anyOf, errorIn, quoteError } from "./messages.ts";
 
 const STAGED_PATH = "(?:\\.\\./)*staged-\\d+(?:/staged-\\d+)*";
 /** Such as `Deployment.v1.apps/web.[noNs]`. */

@@ -1,17 +1,17 @@
 /** Builds a kustomization with `kustomize build` or `kubectl kustomize`. */
 
-import { isMapping, textAt } from "../../base/units/plain-data.js";
-import { isUndecodedError } from "../../kube/read/undecoded.js";
-import { generatedDocument, type YamlDocument } from "../../kube/read/yaml-document.js";
-import { derivedFrom, parseRequired } from "./documents.js";
-import { missingProgram, type Output, RenderFailure } from "./failure.js";
-import type { RenderContext } from "./helm.js";
-import type { Kustomization } from "./kustomization.js";
-import { KustomizeStage, STAGED_NAME } from "./kustomize-stage.js";
-import { kustomizeMessage } from "./kustomize-wording.js";
-import { removeCause } from "./missing-targets.js";
-import type { Programs } from "./programs.js";
-import { remembered } from "./repository-files.js";
+import { isMapping, textAt } from "../../base/units/plain-data.ts";
+import { isUndecodedError } from "../../kube/read/undecoded.ts";
+import { generatedDocument, type YamlDocument } from "../../kube/read/yaml-document.ts";
+import { derivedFrom, parseRequired } from "./documents.ts";
+import { missingProgram, type Output, RenderFailure } from "./failure.ts";
+import type { RenderContext } from "./helm.ts";
+import type { Kustomization } from "./kustomization.ts";
+import { KustomizeStage, STAGED_NAME } from "./kustomize-stage.ts";
+import { kustomizeMessage } from "./kustomize-wording.ts";
+import { removeCause } from "./missing-targets.ts";
+import type { Programs } from "./programs.ts";
+import { remembered } from "./repository-files.ts";
 
 const ORIGIN = "config.kubernetes.io/origin";
 const ATTEMPTS_MAX = 100;

@@ -4,13 +4,13 @@
  * the names that an object has had, so its error decides which change is removed before the next attempt.
  */
 
-import { isDeepEqual, mappingAt, textAt } from "../../base/units/plain-data.js";
-import { decodeText } from "../../base/units/text.js";
-import { omittedPath } from "../../kube/read/omissions.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { writeYaml } from "../../kube/read/yaml.js";
-import { listOf, objectsOf, parseMapping, parseRequired } from "./documents.js";
-import { type KustomizeStage, scopeOf } from "./kustomize-stage.js";
+import { isDeepEqual, mappingAt, textAt } from "../../base/units/plain-data.ts";
+import { decodeText } from "../../base/units/text.ts";
+import { omittedPath } from "../../kube/read/omissions.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import { writeYaml } from "../../kube/read/yaml.ts";
+import { listOf, objectsOf, parseMapping, parseRequired } from "./documents.ts";
+import { type KustomizeStage, scopeOf } from "./kustomize-stage.ts";
 
 /** The errors of PatchTransformer, ReplicaCountTransformer and `appendReplaceOrMerge` in kustomize v5.8. */
 const NO_PATCH_TARGET = /no matches for Id (\w+)\.[^/\s]+\/(\S+)\.([^.\s]+);/;

@@ -1,6 +1,6 @@
 /** Finds the values whose absence may have caused an error of Helm. Only another render can confirm one. */
-import type { ChartTexts } from "./helm-wording.js";
-import { errorIn } from "./messages.js";
+import type { ChartTexts } from "./helm-wording.ts";
+import { errorIn } from "./messages.ts";
 
 const ACTION = /\{\{-?\s*(.*?)\s*-?\}\}/gs;
 const STRING = /"((?:[^"\\]|\\.)*)"|`([^`]*)`/g;

@@ -2,10 +2,10 @@
  * Stands in for the values of a chart that are encrypted, or that are made in the cluster. Most of them are passwords,
  * which change no finding. A value whose name suggests replicas or placement gets no placeholder.
  */
-import { isMapping } from "../../base/units/plain-data.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { isEncryptedDocument, isEncryptedValue, SOPS_ADVICE } from "../../kube/read/sops.js";
-import { RenderFailure } from "./failure.js";
+import { isMapping } from "../../base/units/plain-data.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import { isEncryptedDocument, isEncryptedValue, SOPS_ADVICE } from "../../kube/read/sops.ts";
+import { RenderFailure } from "./failure.ts";
 
 export const PLACEHOLDER = "seatrial-placeholder";
 

@@ -1,21 +1,21 @@
 /** Renders the sources that need no program: manifests, and kustomizations that only list them. */
-import type { Omission } from "../../base/problem.js";
-import { textAt, valueAt } from "../../base/units/plain-data.js";
-import { listText } from "../../base/words.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import { omittedPath } from "../../kube/read/omissions.js";
-import { recorded, withTexts } from "../../kube/read/texts.js";
-import type { YamlDocument } from "../../kube/read/yaml-document.js";
-import type { Render, Source } from "../types.js";
-import { inNamespace, objectsOf, readPlainFile } from "./documents.js";
-import { missingPath, missingProgram, type Output, renderedBy } from "./failure.js";
+import type { Omission } from "../../base/problem.ts";
+import { textAt, valueAt } from "../../base/units/plain-data.ts";
+import { listText } from "../../base/words.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import { omittedPath } from "../../kube/read/omissions.ts";
+import { recorded, withTexts } from "../../kube/read/texts.ts";
+import type { YamlDocument } from "../../kube/read/yaml-document.ts";
+import type { Render, Source } from "../types.ts";
+import { inNamespace, objectsOf, readPlainFile } from "./documents.ts";
+import { missingPath, missingProgram, type Output, renderedBy } from "./failure.ts";
 import {
   includedKustomization,
   type Kustomization,
   localResources,
   pathIn,
   topKustomization,
-} from "./kustomization.js";
+} from "./kustomization.ts";
 
 /** `missing` words why a program cannot be used. */
 export function plainRenderer(from: FileSource, missing = missingProgram): Render {

@@ -6,10 +6,10 @@ import { execFile, spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import { availableParallelism, homedir } from "node:os";
 import { delimiter, dirname, isAbsolute, join } from "node:path";
-import { attempt } from "../../kube/read/files.js";
-import { RenderFailure } from "./failure.js";
-import { isInside, remembered } from "./repository-files.js";
-import { TemporaryFolder } from "./temporary-folder.js";
+import { attempt } from "../../kube/read/files.ts";
+import { RenderFailure } from "./failure.ts";
+import { isInside, remembered } from "./repository-files.ts";
+import { TemporaryFolder } from "./temporary-folder.ts";
 
 export type Program = "helm" | "kustomize" | "kubectl";
 

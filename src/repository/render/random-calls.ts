@@ -9,7 +9,7 @@
  * the simulation reads neither.
  */
 import { createHash } from "node:crypto";
-import type { Stage } from "./programs.js";
+import type { Stage } from "./programs.ts";
 
 /** Any instant serves, because nothing that is rendered is deployed. */
 const FIXED_NOW = '(toDate "2006-01-02" "2026-01-01")';

@@ -1,20 +1,20 @@
 /** Renders the sources of a repository, which is untrusted input, with the user's own programs. */
 
 import { resolve } from "node:path";
-import type { Omission } from "../../base/problem.js";
-import { textAt, valueAt } from "../../base/units/plain-data.js";
-import { DEFAULT_KUBERNETES_VERSION } from "../../kube/api/version.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import type { ChartSource, Render, Rendered, Source } from "../types.js";
-import { inNamespace } from "./documents.js";
-import { downloader } from "./download.js";
-import { type Output, renderedBy } from "./failure.js";
-import { type RenderContext, renderChart } from "./helm.js";
-import { topKustomization } from "./kustomization.js";
-import { build, kustomizeProgram } from "./kustomize.js";
-import { renderPlain } from "./plain.js";
-import { Programs } from "./programs.js";
-import { Disk, RepositoryFiles } from "./repository-files.js";
+import type { Omission } from "../../base/problem.ts";
+import { textAt, valueAt } from "../../base/units/plain-data.ts";
+import { DEFAULT_KUBERNETES_VERSION } from "../../kube/api/version.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import type { ChartSource, Render, Rendered, Source } from "../types.ts";
+import { inNamespace } from "./documents.ts";
+import { downloader } from "./download.ts";
+import { type Output, renderedBy } from "./failure.ts";
+import { type RenderContext, renderChart } from "./helm.ts";
+import { topKustomization } from "./kustomization.ts";
+import { build, kustomizeProgram } from "./kustomize.ts";
+import { renderPlain } from "./plain.ts";
+import { Programs } from "./programs.ts";
+import { Disk, RepositoryFiles } from "./repository-files.ts";
 
 export interface RendererOptions extends Pick<FileSource, "onRead"> {
   /** Nothing outside this folder is read. */

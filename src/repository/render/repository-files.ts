@@ -1,10 +1,10 @@
 /** The only way in which rendering reads the disk. A path that leads out of the repository does not exist. */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { isAbsolute, join, relative, resolve, sep } from "node:path";
-import { decodeText } from "../../base/units/text.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import { attempt, realPathOf } from "../../kube/read/files.js";
-import type { EditedTexts } from "../types.js";
+import { decodeText } from "../../base/units/text.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import { attempt, realPathOf } from "../../kube/read/files.ts";
+import type { EditedTexts } from "../types.ts";
 
 /** The files of a repository as they were when they were first read. */
 export class Disk {

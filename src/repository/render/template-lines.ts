@@ -1,6 +1,6 @@
 /** Finds the line of a Helm template that is nearest to a field of its output, by the keys and their indentation. */
-import type { YamlPath } from "../../kube/read/yaml-document.js";
-import type { Position } from "../../kube/read/yaml-parts.js";
+import type { YamlPath } from "../../kube/read/yaml-document.ts";
+import type { Position } from "../../kube/read/yaml-parts.ts";
 
 interface KeyLine extends Position {
   readonly key: string;

@@ -1,35 +1,35 @@
 /** Compiles the applications that were found into the simulator's input, and records what they assume. */
 
-import { nameText } from "../../base/words.js";
+import { nameText } from "../../base/words.ts";
 import {
   type ApplicationModel,
   type LockModel,
   type ReplicationModel,
   ROLES,
-} from "../../cluster/applications/rules/model.js";
-import { majorityOf } from "../../cluster/applications/rules/quorum.js";
-import { mean, scaled, type Variate } from "../../engine/variates.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { podSpecOf } from "../../kube/rules/workload-kinds.js";
-import type { Topology } from "../../topology/topology.js";
-import { addAssumption, DECIDING, KEY } from "../assumptions.js";
-import { APPLICATION_DEFAULTS } from "../defaults.js";
-import { assumeFact } from "../evidence/facts.js";
-import { keysGiven } from "../fields.js";
-import { durationUs, variateUs } from "../scalars.js";
-import type { ApplicationSettings } from "../schema/applications.js";
-import { addProblem, addUnknown, placeBelow } from "../shape.js";
-import { dataStorageOf } from "./data-storage.js";
-import { describeRule } from "./describe.js";
-import { type FoundApplication, settingsOf } from "./detect.js";
-import { type FoundApplications, workloadsMatching } from "./find.js";
-import { type Derived, exactly, kindOfValue } from "./mechanism.js";
-import { partitionsOf } from "./partitions.js";
-import { proceduresOf } from "./procedure-table.js";
-import type { ResolvedServices } from "./services.js";
-import { shardLayout } from "./shard-layout.js";
-import { hasImage, keyOfAny, type Workload } from "./workloads.js";
+} from "../../cluster/applications/rules/model.ts";
+import { majorityOf } from "../../cluster/applications/rules/quorum.ts";
+import { mean, scaled, type Variate } from "../../engine/variates.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { podSpecOf } from "../../kube/rules/workload-kinds.ts";
+import type { Topology } from "../../topology/topology.ts";
+import { addAssumption, DECIDING, KEY } from "../assumptions.ts";
+import { APPLICATION_DEFAULTS } from "../defaults.ts";
+import { assumeFact } from "../evidence/facts.ts";
+import { keysGiven } from "../fields.ts";
+import { durationUs, variateUs } from "../scalars.ts";
+import type { ApplicationSettings } from "../schema/applications.ts";
+import { addProblem, addUnknown, placeBelow } from "../shape.ts";
+import { dataStorageOf } from "./data-storage.ts";
+import { describeRule } from "./describe.ts";
+import { type FoundApplication, settingsOf } from "./detect.ts";
+import { type FoundApplications, workloadsMatching } from "./find.ts";
+import { type Derived, exactly, kindOfValue } from "./mechanism.ts";
+import { partitionsOf } from "./partitions.ts";
+import { proceduresOf } from "./procedure-table.ts";
+import type { ResolvedServices } from "./services.ts";
+import { shardLayout } from "./shard-layout.ts";
+import { hasImage, keyOfAny, type Workload } from "./workloads.ts";
 
 /** The settings that only some serving rules use. */
 const RULES_USING: Partial<Record<keyof ApplicationSettings, readonly ApplicationSettings["serves"][]>> = {

@@ -1,9 +1,9 @@
 /** Finds where the pods of a store keep its data. */
-import type { DataStorage } from "../../cluster/applications/rules/model.js";
-import type { Volume } from "../../kube/api/pods.js";
-import { ANNOTATION_OPERATOR } from "../../kube/api/well-known.js";
-import { podSpecOf } from "../../kube/rules/workload-kinds.js";
-import { hasImage, type Workload } from "./workloads.js";
+import type { DataStorage } from "../../cluster/applications/rules/model.ts";
+import type { Volume } from "../../kube/api/pods.ts";
+import { ANNOTATION_OPERATOR } from "../../kube/api/well-known.ts";
+import { podSpecOf } from "../../kube/rules/workload-kinds.ts";
+import { hasImage, type Workload } from "./workloads.ts";
 
 /** Vault's storage stanza. */
 const REMOTE_STORAGE = /\bstorage +"(?!raft|file|inmem)/;

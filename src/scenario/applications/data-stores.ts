@@ -1,5 +1,5 @@
 /** Recognises programs whose pods each keep their own data unless they are set up as a cluster. */
-import type { PodSpec } from "../../kube/api/pods.js";
+import type { PodSpec } from "../../kube/api/pods.ts";
 
 /**
  * - `database`: a database, broker or object store, whose data its clients need.

@@ -1,16 +1,16 @@
 /** Puts an application's serving rule into words. */
-import { qualifiedName } from "../../base/metrics/subject.js";
-import { durationText } from "../../base/units/duration-text.js";
-import type { Micros } from "../../base/units/time.js";
+import { qualifiedName } from "../../base/metrics/subject.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import type { Micros } from "../../base/units/time.ts";
 import {
   type ApplicationModel,
   type PartitionModel,
   ROLES,
   topicsOf,
-} from "../../cluster/applications/rules/model.js";
-import { majorityOf } from "../../cluster/applications/rules/quorum.js";
-import { mean, type Variate } from "../../engine/variates.js";
-import type { ApplicationProfile } from "../schema/applications.js";
+} from "../../cluster/applications/rules/model.ts";
+import { majorityOf } from "../../cluster/applications/rules/quorum.ts";
+import { mean, type Variate } from "../../engine/variates.ts";
+import type { ApplicationProfile } from "../schema/applications.ts";
 
 /**
  * The mean time that the application itself needs to replace a silent leader, or undefined if it has no

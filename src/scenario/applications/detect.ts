@@ -1,14 +1,14 @@
 /** Recognises applications by their profiles. */
 
-import { ROLES, type Role } from "../../cluster/applications/rules/model.js";
-import type { Service } from "../../kube/api/services.js";
-import type { Facts } from "../evidence/facts.js";
-import { withDefaults } from "../fields.js";
-import type { ApplicationProfile, ApplicationSettings } from "../schema/applications.js";
-import type { Place } from "../shape.js";
-import { type Profile, readConfiguration } from "./mechanism.js";
-import { type AppliedSettings, withRisks, withStoreSettings } from "./settings/table.js";
-import { hasImage, keyOfAny, search, type Workload } from "./workloads.js";
+import { ROLES, type Role } from "../../cluster/applications/rules/model.ts";
+import type { Service } from "../../kube/api/services.ts";
+import type { Facts } from "../evidence/facts.ts";
+import { withDefaults } from "../fields.ts";
+import type { ApplicationProfile, ApplicationSettings } from "../schema/applications.ts";
+import type { Place } from "../shape.ts";
+import { type Profile, readConfiguration } from "./mechanism.ts";
+import { type AppliedSettings, withRisks, withStoreSettings } from "./settings/table.ts";
+import { hasImage, keyOfAny, search, type Workload } from "./workloads.ts";
 
 /** An application whose settings have not been compiled yet. */
 export interface FoundApplication {

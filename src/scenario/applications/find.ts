@@ -2,24 +2,24 @@
  * Finds the applications of a scenario. Each of three layers overrides the one before it: detection by
  * profiles, annotations, and the rules in `spec.applications`.
  */
-import { namePattern } from "../../base/name-pattern.js";
-import type { Role } from "../../cluster/applications/rules/model.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { ANNOTATION_APPLICATION } from "../../kube/api/well-known.js";
-import type { PodConfiguration } from "../../kube/read/pod-configuration.js";
-import { Problems } from "../../kube/read/problems.js";
-import { readYaml } from "../../kube/read/yaml-reader.js";
-import { addAssumption, KEY } from "../assumptions.js";
-import type { ObjectContext, ScenarioObjects } from "../compile/objects.js";
-import { fullReference } from "../scalars.js";
+import { namePattern } from "../../base/name-pattern.ts";
+import type { Role } from "../../cluster/applications/rules/model.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { ANNOTATION_APPLICATION } from "../../kube/api/well-known.ts";
+import type { PodConfiguration } from "../../kube/read/pod-configuration.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { readYaml } from "../../kube/read/yaml-reader.ts";
+import { addAssumption, KEY } from "../assumptions.ts";
+import type { ObjectContext, ScenarioObjects } from "../compile/objects.ts";
+import { fullReference } from "../scalars.ts";
 import {
   type ApplicationProfile,
   type ApplicationSettings,
   type ApplicationsInput,
   applicationAnnotation,
-} from "../schema/applications.js";
-import type { ScenarioFields } from "../schema/scenario.js";
-import { addProblem, addUnknown, checkShape, type Place, placeBelow } from "../shape.js";
+} from "../schema/applications.ts";
+import type { ScenarioFields } from "../schema/scenario.ts";
+import { addProblem, addUnknown, checkShape, type Place, placeBelow } from "../shape.ts";
 import {
   detectApplications,
   type FoundApplication,
@@ -27,10 +27,10 @@ import {
   replicatedStores,
   roleIn,
   settingsOf,
-} from "./detect.js";
-import { loadProfiles } from "./registry.js";
-import { describeUnrecognised } from "./unrecognised.js";
-import { type Workload, workloadsOf } from "./workloads.js";
+} from "./detect.ts";
+import { loadProfiles } from "./registry.ts";
+import { describeUnrecognised } from "./unrecognised.ts";
+import { type Workload, workloadsOf } from "./workloads.ts";
 
 /** A rule of the scenario, or the annotations of one group of workloads. */
 interface Declaration {

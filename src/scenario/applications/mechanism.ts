@@ -3,13 +3,13 @@
  * mechanism: the application's own settings, and a function that computes the times from them.
  */
 
-import { type Micros, parseDuration } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
-import type { ApplicationModel, PartitionModel } from "../../cluster/applications/rules/model.js";
-import { RandomStreams } from "../../engine/random.js";
-import { byteSize, bytesOf, durationUs } from "../scalars.js";
-import type { ApplicationProfile, ApplicationSettings } from "../schema/applications.js";
-import { search } from "./workloads.js";
+import { type Micros, parseDuration } from "../../base/units/time.ts";
+import type { Variate } from "../../base/units/variate.ts";
+import type { ApplicationModel, PartitionModel } from "../../cluster/applications/rules/model.ts";
+import { RandomStreams } from "../../engine/random.ts";
+import { byteSize, bytesOf, durationUs } from "../scalars.ts";
+import type { ApplicationProfile, ApplicationSettings } from "../schema/applications.ts";
+import { search } from "./workloads.ts";
 
 export type Profile = ApplicationProfile & { readonly mechanism?: Mechanism } & Pick<
     ApplicationModel,

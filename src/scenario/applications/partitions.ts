@@ -1,17 +1,17 @@
 /** Reads how Kafka replicates its partitions, from variables, arguments and server.properties. */
 import { sum } from "d3-array";
-import { present } from "../../base/assert.js";
-import { listText } from "../../base/words.js";
+import { present } from "../../base/assert.ts";
+import { listText } from "../../base/words.ts";
 import {
   type PartitionModel,
   REPLICATION_FACTOR_MAX,
   ROLES,
   type TopicModel,
-} from "../../cluster/applications/rules/model.js";
-import { LABEL_ZONE } from "../../kube/api/well-known.js";
-import type { ApplicationSettings } from "../schema/applications.js";
-import type { FoundApplication } from "./detect.js";
-import { type Derived, type Mechanism, mechanism } from "./mechanism.js";
+} from "../../cluster/applications/rules/model.ts";
+import { LABEL_ZONE } from "../../kube/api/well-known.ts";
+import type { ApplicationSettings } from "../schema/applications.ts";
+import type { FoundApplication } from "./detect.ts";
+import { type Derived, type Mechanism, mechanism } from "./mechanism.ts";
 
 /** Kafka's own default is 1, but a cluster that leaves it unset usually gives each topic a factor of its own. */
 const ASSUMED_FACTOR = 3;

@@ -1,8 +1,8 @@
 /** Compiles the table of procedures of a profile or a preset. */
-import type { Procedures } from "../../cluster/applications/rules/procedures.js";
-import { durationUs } from "../scalars.js";
-import type { ApplicationProfile, ApplicationSettings } from "../schema/applications.js";
-import type { ProcedureRow } from "../schema/procedures.js";
+import type { Procedures } from "../../cluster/applications/rules/procedures.ts";
+import { durationUs } from "../scalars.ts";
+import type { ApplicationProfile, ApplicationSettings } from "../schema/applications.ts";
+import type { ProcedureRow } from "../schema/procedures.ts";
 
 /** The commands are those for the profile's own rule and election. Under another, only its refusals still hold. */
 export function proceduresOf(

@@ -1,8 +1,8 @@
 /** Writes recoveries as the steps of a runbook, for `init --sites` and for the design search. */
-import type { Recovery } from "../../cluster/applications/rules/recovery-steps.js";
-import type { Model } from "../../cluster/model/model.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { StepInput } from "../schema/actors.js";
+import type { Recovery } from "../../cluster/applications/rules/recovery-steps.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { StepInput } from "../schema/actors.ts";
 
 /** The placeholder for the time to fence etcd or one store. */
 export const FENCE_TIME = "1m";

@@ -2,13 +2,13 @@
  * Decides what each Service of an application is for. A label that moves between pods, such as the primary's,
  * is in no pod template. It is therefore removed from the Service's selector here, and applied during the run.
  */
-import { type ApplicationService, ROLES } from "../../cluster/applications/rules/model.js";
-import type { Labels } from "../../kube/api/metadata.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { compileMatchLabels } from "../../kube/api/selectors.js";
-import type { Service } from "../../kube/api/services.js";
-import { type FoundApplication, settingsOf } from "./detect.js";
-import { keyOfAny } from "./workloads.js";
+import { type ApplicationService, ROLES } from "../../cluster/applications/rules/model.ts";
+import type { Labels } from "../../kube/api/metadata.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { compileMatchLabels } from "../../kube/api/selectors.ts";
+import type { Service } from "../../kube/api/services.ts";
+import { type FoundApplication, settingsOf } from "./detect.ts";
+import { keyOfAny } from "./workloads.ts";
 
 export interface ResolvedServices {
   /** All objects, with the Services changed as the simulation needs them. */

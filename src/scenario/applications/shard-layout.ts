@@ -1,8 +1,8 @@
 /** Divides the pods of an application into shards. */
-import { ROLES, type ShardLayout } from "../../cluster/applications/rules/model.js";
-import type { FoundApplication } from "./detect.js";
-import type { Derived } from "./mechanism.js";
-import type { Workload } from "./workloads.js";
+import { ROLES, type ShardLayout } from "../../cluster/applications/rules/model.ts";
+import type { FoundApplication } from "./detect.ts";
+import type { Derived } from "./mechanism.ts";
+import type { Workload } from "./workloads.ts";
 
 /** Redis Cluster's tools create no fewer masters. */
 const MASTERS_MIN = 3;

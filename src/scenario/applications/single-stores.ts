@@ -3,26 +3,26 @@
  * what they lost (cluster/volumes/stored-data.ts). Only a backup, a step or damage makes one an application, whose pod waits
  * for its data.
  */
-import { qualifiedName } from "../../base/metrics/subject.js";
-import { namePattern } from "../../base/name-pattern.js";
-import { type ApplicationModel, DATA_STEPS } from "../../cluster/applications/rules/model.js";
-import type { SingleStore } from "../../cluster/model/data.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { compileMatchLabels } from "../../kube/api/selectors.js";
-import type { PodConfiguration } from "../../kube/read/pod-configuration.js";
-import { isScalable, podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { addAssumption } from "../assumptions.js";
-import { damagedStores } from "../compile/data-damage.js";
-import type { ObjectContext } from "../compile/objects.js";
-import { fullReference, ratePerSecond } from "../scalars.js";
-import type { ApplicationProfile } from "../schema/applications.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { dataStorageOf, dataVolumesOf } from "./data-storage.js";
-import { dataStoreKind, isDataStorePort, isProductImage } from "./data-stores.js";
-import type { FoundApplication } from "./detect.js";
-import { exactly } from "./mechanism.js";
-import { proceduresOf } from "./procedure-table.js";
-import { hasImage, type Workload, workloadsOf } from "./workloads.js";
+import { qualifiedName } from "../../base/metrics/subject.ts";
+import { namePattern } from "../../base/name-pattern.ts";
+import { type ApplicationModel, DATA_STEPS } from "../../cluster/applications/rules/model.ts";
+import type { SingleStore } from "../../cluster/model/data.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { compileMatchLabels } from "../../kube/api/selectors.ts";
+import type { PodConfiguration } from "../../kube/read/pod-configuration.ts";
+import { isScalable, podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { addAssumption } from "../assumptions.ts";
+import { damagedStores } from "../compile/data-damage.ts";
+import type { ObjectContext } from "../compile/objects.ts";
+import { fullReference, ratePerSecond } from "../scalars.ts";
+import type { ApplicationProfile } from "../schema/applications.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { dataStorageOf, dataVolumesOf } from "./data-storage.ts";
+import { dataStoreKind, isDataStorePort, isProductImage } from "./data-stores.ts";
+import type { FoundApplication } from "./detect.ts";
+import { exactly } from "./mechanism.ts";
+import { proceduresOf } from "./procedure-table.ts";
+import { hasImage, type Workload, workloadsOf } from "./workloads.ts";
 
 /** Detection does not try it, because it stands for many products. */
 export const STANDALONE: ApplicationProfile = {

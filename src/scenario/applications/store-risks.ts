@@ -1,18 +1,18 @@
 /** Collects the settings of all stores that are not simulated, although they can change a result. */
 
-import { ROLES } from "../../cluster/applications/rules/model.js";
-import type { SingleStore } from "../../cluster/model/data.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { PodConfiguration } from "../../kube/read/pod-configuration.js";
-import type { Topology } from "../../topology/topology.js";
-import { durationUs } from "../scalars.js";
-import type { ApplicationSettings } from "../schema/applications.js";
-import { type FoundApplication, settingsOf } from "./detect.js";
-import { cephRisks } from "./settings/ceph.js";
-import { loses, type SettingDoubt } from "./settings/row.js";
-import { risksOfInstance, risksOfVolumes } from "./settings/table.js";
-import { workloadsOf } from "./workloads.js";
+import { ROLES } from "../../cluster/applications/rules/model.ts";
+import type { SingleStore } from "../../cluster/model/data.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { PodConfiguration } from "../../kube/read/pod-configuration.ts";
+import type { Topology } from "../../topology/topology.ts";
+import { durationUs } from "../scalars.ts";
+import type { ApplicationSettings } from "../schema/applications.ts";
+import { type FoundApplication, settingsOf } from "./detect.ts";
+import { cephRisks } from "./settings/ceph.ts";
+import { loses, type SettingDoubt } from "./settings/row.ts";
+import { risksOfInstance, risksOfVolumes } from "./settings/table.ts";
+import { workloadsOf } from "./workloads.ts";
 
 export function storeRisks(
   {

@@ -1,9 +1,9 @@
 /** Finds the StatefulSets and data stores that may need a quorum or a primary although no profile recognises them. */
-import { podSpecOf } from "../../kube/rules/workload-kinds.js";
-import { dataStoreKind } from "./data-stores.js";
-import type { FoundApplication } from "./detect.js";
-import { mayBeQuorum } from "./peers.js";
-import { hasImage, type Workload } from "./workloads.js";
+import { podSpecOf } from "../../kube/rules/workload-kinds.ts";
+import { dataStoreKind } from "./data-stores.ts";
+import type { FoundApplication } from "./detect.ts";
+import { mayBeQuorum } from "./peers.ts";
+import { hasImage, type Workload } from "./workloads.ts";
 
 /** Applications that run as a StatefulSet although their replicas work on their own. */
 const INDEPENDENT = "(^|/)(prometheus|alertmanager|memcached)$";

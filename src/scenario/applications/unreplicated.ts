@@ -1,9 +1,9 @@
 /** Finds the workloads that a second replica would not make available, because it would not have their data. */
-import type { Model } from "../../cluster/model/model.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { dataStoreKind } from "./data-stores.js";
-import type { FoundApplication } from "./detect.js";
+import type { Model } from "../../cluster/model/model.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { dataStoreKind } from "./data-stores.ts";
+import type { FoundApplication } from "./detect.ts";
 
 /**
  * Such a workload has one replica, belongs to no application, and runs a data store or uses a claim that only one node

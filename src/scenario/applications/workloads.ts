@@ -1,13 +1,13 @@
 /** The workloads that can be part of an application, with the text that profiles are matched against. */
 
-import type { Labels } from "../../kube/api/metadata.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { compileMatchLabels } from "../../kube/api/selectors.js";
-import type { Service } from "../../kube/api/services.js";
-import { isUnmanagedPod, type PodConfiguration } from "../../kube/read/pod-configuration.js";
-import { isScalable, podSpecOf, subjectOf, workloadKindOf } from "../../kube/rules/workload-kinds.js";
-import { LISTS_ITS_MEMBERS, listsItsMembers } from "./peers.js";
-import { SettingsReader } from "./settings/reader.js";
+import type { Labels } from "../../kube/api/metadata.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { compileMatchLabels } from "../../kube/api/selectors.ts";
+import type { Service } from "../../kube/api/services.ts";
+import { isUnmanagedPod, type PodConfiguration } from "../../kube/read/pod-configuration.ts";
+import { isScalable, podSpecOf, subjectOf, workloadKindOf } from "../../kube/rules/workload-kinds.ts";
+import { LISTS_ITS_MEMBERS, listsItsMembers } from "./peers.ts";
+import { SettingsReader } from "./settings/reader.ts";
 
 export interface Workload {
   readonly object: KubernetesObject;

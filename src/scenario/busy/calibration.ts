@@ -4,18 +4,18 @@
  * `busy` describes the system as its file has it. A plan or a variant that halves the replicas does not halve the work,
  * so the conversion always uses the replicas, CPU requests and traffic of that file (`ScenarioFile.written`).
  */
-import { namePattern } from "../../base/name-pattern.js";
-import { MILLISECOND, SECOND } from "../../base/units/time.js";
-import { demandAt } from "../../cluster/load/rules/demand.js";
-import type { Model } from "../../cluster/model/model.js";
-import { runningRequestCores } from "../../cluster/model/pod-resources.js";
-import { type RequestRate, requestRates } from "../../cluster/model/request-rates.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { PodSpec } from "../../kube/api/pods.js";
-import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { durationUs, fractionOf } from "../scalars.js";
-import type { RequestCostInput } from "../schema/load.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
+import { namePattern } from "../../base/name-pattern.ts";
+import { MILLISECOND, SECOND } from "../../base/units/time.ts";
+import { demandAt } from "../../cluster/load/rules/demand.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { runningRequestCores } from "../../cluster/model/pod-resources.ts";
+import { type RequestRate, requestRates } from "../../cluster/model/request-rates.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
+import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { durationUs, fractionOf } from "../scalars.ts";
+import type { RequestCostInput } from "../schema/load.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
 
 /** Has each workload that gets requests. `fullUs` is the CPU time of a request at which its pods are 100 % busy. */
 export type Calibration = ReadonlyMap<string, RequestRate & { readonly fullUs: number }>;

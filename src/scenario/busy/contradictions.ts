@@ -1,16 +1,16 @@
 /** Warns where `busy` has no effect, or does not agree with another input. */
-import { percentText } from "../../base/metrics/metric-text.js";
-import { listText, nameText } from "../../base/words.js";
-import type { Model } from "../../cluster/model/model.js";
-import { cpuLimitOf, runningRequestCores } from "../../cluster/model/pod-resources.js";
-import type { WorkloadObject } from "../../kube/api/workloads.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.js";
-import { addAssumption } from "../assumptions.js";
-import { durationUs } from "../scalars.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { addProblem, type Place } from "../shape.js";
-import { type Calibration, entriesFor, specificity } from "./calibration.js";
+import { percentText } from "../../base/metrics/metric-text.ts";
+import { listText, nameText } from "../../base/words.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { cpuLimitOf, runningRequestCores } from "../../cluster/model/pod-resources.ts";
+import type { WorkloadObject } from "../../kube/api/workloads.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.ts";
+import { addAssumption } from "../assumptions.ts";
+import { durationUs } from "../scalars.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { addProblem, type Place } from "../shape.ts";
+import { type Calibration, entriesFor, specificity } from "./calibration.ts";
 
 /** Two utilisations agree within this fraction, which is also the default tolerance of a HorizontalPodAutoscaler. */
 const TOLERANCE = 0.1;

@@ -3,12 +3,12 @@
  * migration/baseline.ts completes the rest.
  */
 import { z } from "zod";
-import { SEVERITIES } from "../../base/check/result.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import { Problems } from "../../kube/read/problems.js";
-import { readYaml } from "../../kube/read/yaml-reader.js";
-import { flag, oneOf } from "../fields.js";
-import { checkShape } from "../shape.js";
+import { SEVERITIES } from "../../base/check/result.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { readYaml } from "../../kube/read/yaml-reader.ts";
+import { flag, oneOf } from "../fields.ts";
+import { checkShape } from "../shape.ts";
 
 const outcome = z.object({
   trial: z.object({ kind: z.string() }),

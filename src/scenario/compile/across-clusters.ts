@@ -1,22 +1,22 @@
 /** Decides what each cluster runs of an application, and compiles `acrossClusters` of `spec.data`. */
-import { present } from "../../base/assert.js";
-import { qualifiedName, withNamespace } from "../../base/metrics/subject.js";
-import { formatDuration } from "../../base/units/time.js";
-import { type ApplicationModel, hasPods, type Instance } from "../../cluster/applications/rules/model.js";
-import type { ClusterModel } from "../../cluster/model/clusters.js";
-import { Problems } from "../../kube/read/problems.js";
-import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { clusterNames } from "../../topology/topology.js";
-import { compileApplications } from "../applications/compile.js";
-import type { FoundApplications } from "../applications/find.js";
-import { addAssumption, KEY } from "../assumptions.js";
-import { archiveLags, isReplica, resourcesOf } from "../evidence/replica-clusters.js";
-import { withTimer } from "../evidence/timers.js";
-import { durationUs } from "../scalars.js";
-import type { DataInput } from "../schema/data.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
-import { type DataContext, noteMissingVolume, ownerOf } from "./data-steps.js";
+import { present } from "../../base/assert.ts";
+import { qualifiedName, withNamespace } from "../../base/metrics/subject.ts";
+import { formatDuration } from "../../base/units/time.ts";
+import { type ApplicationModel, hasPods, type Instance } from "../../cluster/applications/rules/model.ts";
+import type { ClusterModel } from "../../cluster/model/clusters.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { clusterNames } from "../../topology/topology.ts";
+import { compileApplications } from "../applications/compile.ts";
+import type { FoundApplications } from "../applications/find.ts";
+import { addAssumption, KEY } from "../assumptions.ts";
+import { archiveLags, isReplica, resourcesOf } from "../evidence/replica-clusters.ts";
+import { withTimer } from "../evidence/timers.ts";
+import { durationUs } from "../scalars.ts";
+import type { DataInput } from "../schema/data.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { addProblem, addUnknown, type Place, placeBelow } from "../shape.ts";
+import { type DataContext, noteMissingVolume, ownerOf } from "./data-steps.ts";
 
 /** `applications` are compiled from `found`, at the sizes in the manifests. Each cluster may have changed these. */
 export function withInstances(

@@ -1,8 +1,8 @@
 /** Decides to which cluster each step of a runbook is sent, and which one each trigger watches. */
-import { type StepWith, stepsWith } from "../../base/step-kinds.js";
-import type { Problems } from "../../kube/read/problems.js";
-import type { ActorInput, StepInput } from "../schema/actors.js";
-import { addProblem, addUnknown, type Place } from "../shape.js";
+import { type StepWith, stepsWith } from "../../base/step-kinds.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import type { ActorInput, StepInput } from "../schema/actors.ts";
+import { addProblem, addUnknown, type Place } from "../shape.ts";
 
 const SHARED_STEPS = stepsWith("shared");
 

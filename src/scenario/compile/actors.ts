@@ -3,8 +3,8 @@
  * workloads and etcd members in their steps are resolved here.
  */
 
-import type { FailureTarget } from "../../base/failures/targets.js";
-import { DATA_STEPS } from "../../cluster/applications/rules/model.js";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import { DATA_STEPS } from "../../cluster/applications/rules/model.ts";
 import type {
   ActorModel,
   ActorStep,
@@ -13,38 +13,38 @@ import type {
   ServiceName,
   TriggerKind,
   WorkloadSize,
-} from "../../cluster/model/manual-actions.js";
-import type { Model, PolicyModel } from "../../cluster/model/model.js";
-import { centreAt } from "../../cluster/network/rules/locations.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { Problems } from "../../kube/read/problems.js";
+} from "../../cluster/model/manual-actions.ts";
+import type { Model, PolicyModel } from "../../cluster/model/model.ts";
+import { centreAt } from "../../cluster/network/rules/locations.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { Problems } from "../../kube/read/problems.ts";
 import {
   isScalable,
   managedBy,
   podSpecOf,
   subjectOf,
   type WorkloadController,
-} from "../../kube/rules/workload-kinds.js";
-import { clusterNames } from "../../topology/topology.js";
-import { addAssumption, KEY } from "../assumptions.js";
-import { keysGiven } from "../fields.js";
-import { durationUs, fractionOf, fullReference, variateUs } from "../scalars.js";
-import type { ActorInput, StepInput } from "../schema/actors.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
+} from "../../kube/rules/workload-kinds.ts";
+import { clusterNames } from "../../topology/topology.ts";
+import { addAssumption, KEY } from "../assumptions.ts";
+import { keysGiven } from "../fields.ts";
+import { durationUs, fractionOf, fullReference, variateUs } from "../scalars.ts";
+import type { ActorInput, StepInput } from "../schema/actors.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { addProblem, addUnknown, type Place, placeBelow } from "../shape.ts";
 import {
   clusterIndexOf,
   needsCluster,
   onlyCluster,
   type SharedStep,
   watchesCluster,
-} from "./actor-clusters.js";
-import type { AddedNodes } from "./added-nodes.js";
-import { dataStepOf } from "./data-steps.js";
-import { DEFRAGMENTATION_ASSUMPTION, deleteKeysCommand } from "./etcd-database.js";
-import { resolveScope, type ScopeContext } from "./failures.js";
-import { centresOf } from "./locations.js";
-import type { ScenarioObjects } from "./objects.js";
+} from "./actor-clusters.ts";
+import type { AddedNodes } from "./added-nodes.ts";
+import { dataStepOf } from "./data-steps.ts";
+import { DEFRAGMENTATION_ASSUMPTION, deleteKeysCommand } from "./etcd-database.ts";
+import { resolveScope, type ScopeContext } from "./failures.ts";
+import { centresOf } from "./locations.ts";
+import type { ScenarioObjects } from "./objects.ts";
 
 /** Looks up a policy by name. If there is none, it reports an error at `place`. */
 export type PolicyLookup = (name: string, place: Place) => PolicyModel | undefined;

@@ -1,11 +1,11 @@
 /** Adds the nodes of the runbook step `addNodes` to the topology. They are absent until the step delivers them. */
-import { Problems } from "../../kube/read/problems.js";
-import { type Topology, type TopologyNode, withJoining } from "../../topology/topology.js";
-import type { StepInput } from "../schema/actors.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import type { TopologyInput } from "../schema/topology.js";
-import { type Place, placeBelow } from "../shape.js";
-import { compileTopology, joiningSpec } from "./topology.js";
+import { Problems } from "../../kube/read/problems.ts";
+import { type Topology, type TopologyNode, withJoining } from "../../topology/topology.ts";
+import type { StepInput } from "../schema/actors.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import type { TopologyInput } from "../schema/topology.ts";
+import { type Place, placeBelow } from "../shape.ts";
+import { compileTopology, joiningSpec } from "./topology.ts";
 
 export interface AddedNodes {
   readonly topology: Topology;

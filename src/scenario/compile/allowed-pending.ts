@@ -1,14 +1,14 @@
 /** Warns of entries of `allowPending` and `allowPendingIfEvicted` that select no pod. Such an entry can double a plan unnoticed. */
-import { namePattern } from "../../base/name-pattern.js";
-import { closestOf } from "../../base/spelling.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { isWorkload, managedBy, podSpecOf, workloadSize } from "../../kube/rules/workload-kinds.js";
-import { nameOf } from "../evidence/service-graph.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { addProblem, type Place } from "../shape.js";
+import { namePattern } from "../../base/name-pattern.ts";
+import { closestOf } from "../../base/spelling.ts";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { isWorkload, managedBy, podSpecOf, workloadSize } from "../../kube/rules/workload-kinds.ts";
+import { nameOf } from "../evidence/service-graph.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { addProblem, type Place } from "../shape.ts";
 
 export function checkAllowedPending(
   { plan, requirements }: ScenarioSpec,

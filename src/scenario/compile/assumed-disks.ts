@@ -3,19 +3,19 @@
  * because each resource of the nodes has rows and columns in the results.
  */
 
-import { type Assumption, assumed } from "../../base/assumption.js";
-import { ALLOCATABLE_FRACTION, diskSettingsOf } from "../../cluster/load/rules/node-disk.js";
-import type { ArrivalModel } from "../../cluster/model/workload.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { PodSpec } from "../../kube/api/pods.js";
-import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { podRequestsOf } from "../../policies/framework/pod-requests.js";
-import { TOPOLOGY_DEFAULTS } from "../defaults.js";
-import { assumeFact } from "../evidence/facts.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import type { NodePoolInput } from "../schema/topology.js";
-import { settingsOf } from "./disks.js";
-import type { ObjectContext } from "./objects.js";
+import { type Assumption, assumed } from "../../base/assumption.ts";
+import { ALLOCATABLE_FRACTION, diskSettingsOf } from "../../cluster/load/rules/node-disk.ts";
+import type { ArrivalModel } from "../../cluster/model/workload.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { podRequestsOf } from "../../policies/framework/pod-requests.ts";
+import { TOPOLOGY_DEFAULTS } from "../defaults.ts";
+import { assumeFact } from "../evidence/facts.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import type { NodePoolInput } from "../schema/topology.ts";
+import { settingsOf } from "./disks.ts";
+import type { ObjectContext } from "./objects.ts";
 
 const RESOURCE = "ephemeral-storage";
 const FIELD = `allocatable.${RESOURCE}`;

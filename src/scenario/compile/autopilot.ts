@@ -2,13 +2,13 @@
  * GKE Autopilot creates a node pool for a pod that no present one suits. Its nodes get the pod's size, the labels of GKE
  * that the pod selects, and any other that it both selects and tolerates (GKE, "Configure workload separation").
  */
-import { requestsOf, sumOf } from "../../cluster/autoscaling/rules/karpenter/amounts.js";
-import { podRequirementsOf } from "../../cluster/autoscaling/rules/karpenter/pods.js";
-import type { PodSpec } from "../../kube/api/pods.js";
-import { LABEL_INSTANCE_TYPE } from "../../kube/machines/allocatable.js";
-import { isPlaceLabel, type Machine, podsPerNode, resourceListOf } from "./launchable-machines.js";
-import type { PodDemands } from "./pod-demands.js";
-import type { NodeSource } from "./spare-nodes.js";
+import { requestsOf, sumOf } from "../../cluster/autoscaling/rules/karpenter/amounts.ts";
+import { podRequirementsOf } from "../../cluster/autoscaling/rules/karpenter/pods.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
+import { LABEL_INSTANCE_TYPE } from "../../kube/machines/allocatable.ts";
+import { isPlaceLabel, type Machine, podsPerNode, resourceListOf } from "./launchable-machines.ts";
+import type { PodDemands } from "./pod-demands.ts";
+import type { NodeSource } from "./spare-nodes.ts";
 
 const OWN_LABEL = /^(?:cloud\.google\.com\/(?!gke-nodepool$)|kubernetes\.io\/arch$)/;
 

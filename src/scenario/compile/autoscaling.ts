@@ -3,32 +3,32 @@
  * simulate and no node pool has a price.
  */
 
-import { withNamespace } from "../../base/metrics/subject.js";
-import { listText } from "../../base/words.js";
-import { SCALE_DOWN_DEFAULTS } from "../../cluster/autoscaling/rules/cluster-autoscaler/scale-down.js";
-import { SCALE_UP_DEFAULTS } from "../../cluster/autoscaling/rules/cluster-autoscaler/scale-up.js";
+import { withNamespace } from "../../base/metrics/subject.ts";
+import { listText } from "../../base/words.ts";
+import { SCALE_DOWN_DEFAULTS } from "../../cluster/autoscaling/rules/cluster-autoscaler/scale-down.ts";
+import { SCALE_UP_DEFAULTS } from "../../cluster/autoscaling/rules/cluster-autoscaler/scale-up.ts";
 import type {
   AutoscalingModel,
   HorizontalModel,
   NodeAutoscalerModel,
   NodeAutoscalingModel,
   NodeGroupModel,
-} from "../../cluster/autoscaling/rules/model.js";
-import type { LoadModel } from "../../cluster/load/rules/model.js";
-import type { HorizontalPodAutoscaler } from "../../kube/api/autoscaling.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { withDefaults } from "../fields.js";
-import { bytesOf, durationUs, fractionOf, variateUs } from "../scalars.js";
+} from "../../cluster/autoscaling/rules/model.ts";
+import type { LoadModel } from "../../cluster/load/rules/model.ts";
+import type { HorizontalPodAutoscaler } from "../../kube/api/autoscaling.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { withDefaults } from "../fields.ts";
+import { bytesOf, durationUs, fractionOf, variateUs } from "../scalars.ts";
 import {
   AUTOSCALER_SPECIFIC_FIELDS,
   AUTOSCALING_DEFAULTS,
   type AutoscalingInput,
   NODE_DEFAULTS,
-} from "../schema/autoscaling.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { addProblem, placeBelow } from "../shape.js";
-import type { CompiledNodeGroups } from "./node-groups.js";
-import type { ObjectContext, ScenarioObjects } from "./objects.js";
+} from "../schema/autoscaling.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { addProblem, placeBelow } from "../shape.ts";
+import type { CompiledNodeGroups } from "./node-groups.ts";
+import type { ObjectContext, ScenarioObjects } from "./objects.ts";
 
 export function compileAutoscaling(
   spec: ScenarioSpec,

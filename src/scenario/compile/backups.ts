@@ -1,10 +1,10 @@
 /** Compiles the copies of an item of `spec.data` from which its store can be restored. */
-import type { BackupModel, RecoveryModel } from "../../cluster/applications/rules/model.js";
-import { durationUs } from "../scalars.js";
-import type { BackupInput, DataInput } from "../schema/data.js";
-import { addProblem, type Place, placeBelow } from "../shape.js";
-import type { DataContext } from "./data-steps.js";
-import { centresOf } from "./locations.js";
+import type { BackupModel, RecoveryModel } from "../../cluster/applications/rules/model.ts";
+import { durationUs } from "../scalars.ts";
+import type { BackupInput, DataInput } from "../schema/data.ts";
+import { addProblem, type Place, placeBelow } from "../shape.ts";
+import type { DataContext } from "./data-steps.ts";
+import { centresOf } from "./locations.ts";
 
 /** `at` is the place of the item. */
 export function compileBackups(

@@ -3,36 +3,36 @@
  * and that each objective refers to an existing workload or Service.
  */
 
-import { SUBJECT_FORMS, type SubjectKind } from "../../base/metrics/metric-definition.js";
-import { METRICS, type MetricName } from "../../base/metrics/metric-table.js";
-import type { MetricRef } from "../../base/metrics/ranking.js";
-import { isOneCluster, isPlacedStore, parseSubject, withNamespace } from "../../base/metrics/subject.js";
-import { namePattern } from "../../base/name-pattern.js";
-import { storeRulesOf } from "../../cluster/applications/rules/places.js";
-import type { NodeGroupModel } from "../../cluster/autoscaling/rules/model.js";
-import { AUTOSCALERS } from "../../cluster/autoscaling/rules/model.js";
-import { DOMAINS } from "../../cluster/isolation/rules/dimensions.js";
-import { workloadsOf } from "../../cluster/isolation/rules/workloads.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import type { Model, PolicyModel, ScenarioModel } from "../../cluster/model/model.js";
-import { VOLCANO_SCHEDULER } from "../../kube/api/gangs.js";
-import { userOf } from "../../kube/api/workloads.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { incompleteKueueWarnings } from "../../policies/kueue/warnings.js";
+import { SUBJECT_FORMS, type SubjectKind } from "../../base/metrics/metric-definition.ts";
+import { METRICS, type MetricName } from "../../base/metrics/metric-table.ts";
+import type { MetricRef } from "../../base/metrics/ranking.ts";
+import { isOneCluster, isPlacedStore, parseSubject, withNamespace } from "../../base/metrics/subject.ts";
+import { namePattern } from "../../base/name-pattern.ts";
+import { storeRulesOf } from "../../cluster/applications/rules/places.ts";
+import type { NodeGroupModel } from "../../cluster/autoscaling/rules/model.ts";
+import { AUTOSCALERS } from "../../cluster/autoscaling/rules/model.ts";
+import { DOMAINS } from "../../cluster/isolation/rules/dimensions.ts";
+import { workloadsOf } from "../../cluster/isolation/rules/workloads.ts";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import type { Model, PolicyModel, ScenarioModel } from "../../cluster/model/model.ts";
+import { VOLCANO_SCHEDULER } from "../../kube/api/gangs.ts";
+import { userOf } from "../../kube/api/workloads.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { incompleteKueueWarnings } from "../../policies/kueue/warnings.ts";
 import {
   DEFAULT_SCHEDULER_NAME,
   GKE_SCHEDULER_NAME,
   MISSING_OBJECT_SCHEDULER_NAME,
   profileFor,
-} from "../../policies/profiles.js";
-import { addAssumption } from "../assumptions.js";
-import { isRtoOfService } from "../objectives.js";
-import type { ScenarioFile } from "../scenario.js";
-import type { Scenario } from "../schema/scenario.js";
-import { addProblem, addUnknown, type Place } from "../shape.js";
-import { ownerOf } from "./data-steps.js";
-import { waitSubjectsOf } from "./wait-subjects.js";
+} from "../../policies/profiles.ts";
+import { addAssumption } from "../assumptions.ts";
+import { isRtoOfService } from "../objectives.ts";
+import type { ScenarioFile } from "../scenario.ts";
+import type { Scenario } from "../schema/scenario.ts";
+import { addProblem, addUnknown, type Place } from "../shape.ts";
+import { ownerOf } from "./data-steps.ts";
+import { waitSubjectsOf } from "./wait-subjects.ts";
 
 /**
  * Warns about pods whose `schedulerName` matches no profile. Such a pod stays Pending, as it does in

@@ -1,14 +1,14 @@
 /** The rules that apply only to a scenario with `spec.clusters`. */
-import type { Problem } from "../../base/problem.js";
-import type { Model } from "../../cluster/model/model.js";
-import { isForeign, locationName } from "../../cluster/network/rules/locations.js";
-import { formatProblem, type Problems } from "../../kube/read/problems.js";
-import { SIMULATION_LIMITS } from "../../kube/read/size-limits.js";
-import { isWorkload, workloadSize } from "../../kube/rules/workload-kinds.js";
-import { clusterNames, clusterOfCentre } from "../../topology/topology.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { addProblem, type Place } from "../shape.js";
-import type { ClusterSpec } from "./cluster-specs.js";
+import type { Problem } from "../../base/problem.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { isForeign, locationName } from "../../cluster/network/rules/locations.ts";
+import { formatProblem, type Problems } from "../../kube/read/problems.ts";
+import { SIMULATION_LIMITS } from "../../kube/read/size-limits.ts";
+import { isWorkload, workloadSize } from "../../kube/rules/workload-kinds.ts";
+import { clusterNames, clusterOfCentre } from "../../topology/topology.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { addProblem, type Place } from "../shape.ts";
+import type { ClusterSpec } from "./cluster-specs.ts";
 
 /** These fields can name what another cluster has, so only their check against all clusters counts. */
 const SHARED_PATH =

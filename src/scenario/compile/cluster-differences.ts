@@ -6,17 +6,17 @@
  * nothing about `web`. What has to differ between regions, such as the ARN of a certificate, is not compared.
  */
 
-import { present } from "../../base/assert.js";
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { RouteObject, RouteRule } from "../../kube/api/routes.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { routedServices, servicesOfRules } from "../../kube/rules/routed-services.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { firstNames } from "../applications/unrecognised.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { addProblem, type Place } from "../shape.js";
-import type { CompiledCluster } from "./cluster.js";
+import { present } from "../../base/assert.ts";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { RouteObject, RouteRule } from "../../kube/api/routes.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { routedServices, servicesOfRules } from "../../kube/rules/routed-services.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { firstNames } from "../applications/unrecognised.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { addProblem, type Place } from "../shape.ts";
+import type { CompiledCluster } from "./cluster.ts";
 
 const RULE_KINDS: readonly KubernetesObject["kind"][] = [
   "Ingress",

@@ -1,20 +1,20 @@
 /** Applies the `replicas` of an entry of `spec.clusters` to the workloads that the cluster has. */
-import { namePattern } from "../../base/name-pattern.js";
-import type { ClusterModel } from "../../cluster/model/clusters.js";
-import type { WorkloadSize } from "../../cluster/model/manual-actions.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { Problems } from "../../kube/read/problems.js";
-import { isScalable, scaleTargetOf, subjectOf, withSize } from "../../kube/rules/workload-kinds.js";
-import { operatorsOf } from "../applications/compile.js";
-import { settingsOf } from "../applications/detect.js";
-import { findApplications } from "../applications/find.js";
-import { fullReference } from "../scalars.js";
-import type { ClusterInput } from "../schema/clusters.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import type { OverrideInput } from "../schema/workload.js";
-import { addProblem, addUnknown, type Place } from "../shape.js";
-import { hasOwnObjects } from "./cluster-specs.js";
-import type { ObjectContext, WrittenObjects } from "./objects.js";
+import { namePattern } from "../../base/name-pattern.ts";
+import type { ClusterModel } from "../../cluster/model/clusters.ts";
+import type { WorkloadSize } from "../../cluster/model/manual-actions.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { isScalable, scaleTargetOf, subjectOf, withSize } from "../../kube/rules/workload-kinds.ts";
+import { operatorsOf } from "../applications/compile.ts";
+import { settingsOf } from "../applications/detect.ts";
+import { findApplications } from "../applications/find.ts";
+import { fullReference } from "../scalars.ts";
+import type { ClusterInput } from "../schema/clusters.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import type { OverrideInput } from "../schema/workload.ts";
+import { addProblem, addUnknown, type Place } from "../shape.ts";
+import { hasOwnObjects } from "./cluster-specs.ts";
+import type { ObjectContext, WrittenObjects } from "./objects.ts";
 
 type Resize = (replicas: number) => number;
 

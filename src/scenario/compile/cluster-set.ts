@@ -3,57 +3,57 @@
  * the objects and nodes of all of them, because a call or a failure may name what only one cluster has.
  */
 
-import { present } from "../../base/assert.js";
-import type { ApplicationService } from "../../cluster/applications/rules/model.js";
-import { hostsOf } from "../../cluster/entry-points/rules/model.js";
-import type { Model } from "../../cluster/model/model.js";
-import { PodConfiguration } from "../../kube/read/pod-configuration.js";
-import { Problems } from "../../kube/read/problems.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { compileApplications } from "../applications/compile.js";
-import type { ResolvedServices } from "../applications/services.js";
-import { singleStoresOf } from "../applications/single-stores.js";
-import { storeRisks } from "../applications/store-risks.js";
-import { unreplicatedStores } from "../applications/unreplicated.js";
-import { checkScenario } from "../checks.js";
-import { withShownCopies } from "../evidence/backups.js";
-import { withHiddenDependencies } from "../evidence/dependencies.js";
-import { withIngressControllers } from "../evidence/ingress.js";
-import { checkReplicaClusters } from "../evidence/replica-clusters.js";
-import { compileExternal } from "../external/compile.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { placeBelow } from "../shape.js";
-import { compileStorage } from "../storage/compile.js";
-import { compileLonghorn } from "../storage/longhorn.js";
-import { withInstances } from "./across-clusters.js";
-import { compileActors } from "./actors.js";
-import { type CompiledCluster, compileCluster, type ModelInput } from "./cluster.js";
-import { addClusterProblems, checkCluster, checkSharedFields, checkTotals } from "./cluster-checks.js";
-import { warnOfDifferences } from "./cluster-differences.js";
-import { sizesOf, withClusterReplicas } from "./cluster-replicas.js";
-import { assignCentres, clusterSpecs, hasOwnObjects } from "./cluster-specs.js";
-import { compileData } from "./data.js";
-import { whereItRuns } from "./default-traffic.js";
-import { compileDisks } from "./disks.js";
-import { withFailures } from "./failures.js";
-import { compileGlobalServices } from "./global-services.js";
+import { present } from "../../base/assert.ts";
+import type { ApplicationService } from "../../cluster/applications/rules/model.ts";
+import { hostsOf } from "../../cluster/entry-points/rules/model.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { PodConfiguration } from "../../kube/read/pod-configuration.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { compileApplications } from "../applications/compile.ts";
+import type { ResolvedServices } from "../applications/services.ts";
+import { singleStoresOf } from "../applications/single-stores.ts";
+import { storeRisks } from "../applications/store-risks.ts";
+import { unreplicatedStores } from "../applications/unreplicated.ts";
+import { checkScenario } from "../checks.ts";
+import { withShownCopies } from "../evidence/backups.ts";
+import { withHiddenDependencies } from "../evidence/dependencies.ts";
+import { withIngressControllers } from "../evidence/ingress.ts";
+import { checkReplicaClusters } from "../evidence/replica-clusters.ts";
+import { compileExternal } from "../external/compile.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { placeBelow } from "../shape.ts";
+import { compileStorage } from "../storage/compile.ts";
+import { compileLonghorn } from "../storage/longhorn.ts";
+import { withInstances } from "./across-clusters.ts";
+import { compileActors } from "./actors.ts";
+import { type CompiledCluster, compileCluster, type ModelInput } from "./cluster.ts";
+import { addClusterProblems, checkCluster, checkSharedFields, checkTotals } from "./cluster-checks.ts";
+import { warnOfDifferences } from "./cluster-differences.ts";
+import { sizesOf, withClusterReplicas } from "./cluster-replicas.ts";
+import { assignCentres, clusterSpecs, hasOwnObjects } from "./cluster-specs.ts";
+import { compileData } from "./data.ts";
+import { whereItRuns } from "./default-traffic.ts";
+import { compileDisks } from "./disks.ts";
+import { withFailures } from "./failures.ts";
+import { compileGlobalServices } from "./global-services.ts";
 import {
   clusterModels,
   firstOf,
   mergedControlPlane,
   mergedObjects,
   mergedTopology,
-} from "./merge-clusters.js";
-import { warnOfMissingObjects } from "./missing-objects.js";
-import type { ObjectContext, WrittenObjects } from "./objects.js";
+} from "./merge-clusters.ts";
+import { warnOfMissingObjects } from "./missing-objects.ts";
+import type { ObjectContext, WrittenObjects } from "./objects.ts";
 import {
   callFields,
   compilePaths,
   compileRequests,
   compileServices,
   withWorkloadTimings,
-} from "./services.js";
-import { checkReads, withHomeClusters } from "./stores.js";
+} from "./services.ts";
+import { checkReads, withHomeClusters } from "./stores.ts";
 
 export function compileClusterSet(
   spec: ScenarioSpec,

@@ -2,13 +2,13 @@
  * Derives from `spec.clusters` an ordinary `spec` for each cluster, which the compiler then reads like that of a scenario
  * with one cluster. Its errors point to the line from which each value came.
  */
-import { isMapping, valueAt } from "../../base/units/plain-data.js";
-import type { Problems } from "../../kube/read/problems.js";
-import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
-import type { ClusterInput } from "../schema/clusters.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
-import { clusterOfStep } from "./actor-clusters.js";
+import { isMapping, valueAt } from "../../base/units/plain-data.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.ts";
+import type { ClusterInput } from "../schema/clusters.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { addProblem, addUnknown, type Place, placeBelow } from "../shape.ts";
+import { clusterOfStep } from "./actor-clusters.ts";
 
 export interface ClusterSpec {
   readonly input: ClusterInput;

@@ -1,63 +1,63 @@
 /** Compiles the model of one cluster: that of a scenario, or one entry of its `spec.clusters`. */
 
-import { isSkew } from "../../base/metrics/packing-metrics.js";
-import { hostsOf } from "../../cluster/entry-points/rules/model.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { Job } from "../../kube/api/workloads.js";
-import { type Topology, withSurgeNodes } from "../../topology/topology.js";
-import { topologyTermsOf } from "../aliases.js";
-import { compileApplications } from "../applications/compile.js";
-import { isRecovered, singleStoresOf, standaloneApplication } from "../applications/single-stores.js";
-import { storeRisks } from "../applications/store-risks.js";
-import { unreplicatedStores } from "../applications/unreplicated.js";
-import { declaredMetricsOf } from "../declared-metrics.js";
-import { CONTROLLER_MANAGER_DEFAULTS, SCENARIO_DEFAULTS } from "../defaults.js";
-import { controlPlaneOf } from "../detected-control-plane.js";
-import { withApiAddressTimer } from "../evidence/api-address.js";
-import { withShownCopies } from "../evidence/backups.js";
-import { withAutoscalerFlags } from "../evidence/cluster-autoscaler.js";
-import { withHiddenDependencies } from "../evidence/dependencies.js";
-import { withKubeadmEndpoint, withKubeadmTimers } from "../evidence/kubeadm.js";
-import { compileExternal } from "../external/compile.js";
-import { latencyBoundsOf, needsMeasurement, rtoServicesOf } from "../objectives.js";
-import { ignoredParts } from "../rendered-sources.js";
-import { durationUs } from "../scalars.js";
-import type { ScenarioFile } from "../scenario.js";
-import type { SchedulerConfiguration } from "../scheduler-configuration.js";
-import { type ScenarioSpec, scenarioSchema } from "../schema/scenario.js";
-import { type Place, placeBelow } from "../shape.js";
-import { checkStandby } from "../standby.js";
-import { compileStorage } from "../storage/compile.js";
-import { compileLonghorn } from "../storage/longhorn.js";
-import { withTypicalPods } from "../typical-pods.js";
-import { compileActors, type OperatedCluster, type PolicyLookup } from "./actors.js";
-import { withAddedNodes } from "./added-nodes.js";
-import { withAssumedDisks } from "./assumed-disks.js";
-import { compileAutoscaling } from "./autoscaling.js";
-import type { Resized } from "./cluster-replicas.js";
-import type { CompileOverrides } from "./compile.js";
-import { compileControlPlane, compileKubelet, compileMetrics, defaultTolerations } from "./control-plane.js";
-import { compileCronJobs } from "./cron.js";
-import { compileData } from "./data.js";
-import { compileDescheduler } from "./descheduler.js";
-import { checkClaims } from "./devices.js";
-import { compileDisks } from "./disks.js";
-import { compileDownNodes } from "./down-nodes.js";
-import { withFailures } from "./failures.js";
-import { withFargate } from "./fargate.js";
-import { compileIsolation, type Isolated } from "./isolation.js";
-import { compileNodeGroups } from "./node-groups.js";
+import { isSkew } from "../../base/metrics/packing-metrics.ts";
+import { hostsOf } from "../../cluster/entry-points/rules/model.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { Job } from "../../kube/api/workloads.ts";
+import { type Topology, withSurgeNodes } from "../../topology/topology.ts";
+import { topologyTermsOf } from "../aliases.ts";
+import { compileApplications } from "../applications/compile.ts";
+import { isRecovered, singleStoresOf, standaloneApplication } from "../applications/single-stores.ts";
+import { storeRisks } from "../applications/store-risks.ts";
+import { unreplicatedStores } from "../applications/unreplicated.ts";
+import { declaredMetricsOf } from "../declared-metrics.ts";
+import { CONTROLLER_MANAGER_DEFAULTS, SCENARIO_DEFAULTS } from "../defaults.ts";
+import { controlPlaneOf } from "../detected-control-plane.ts";
+import { withApiAddressTimer } from "../evidence/api-address.ts";
+import { withShownCopies } from "../evidence/backups.ts";
+import { withAutoscalerFlags } from "../evidence/cluster-autoscaler.ts";
+import { withHiddenDependencies } from "../evidence/dependencies.ts";
+import { withKubeadmEndpoint, withKubeadmTimers } from "../evidence/kubeadm.ts";
+import { compileExternal } from "../external/compile.ts";
+import { latencyBoundsOf, needsMeasurement, rtoServicesOf } from "../objectives.ts";
+import { ignoredParts } from "../rendered-sources.ts";
+import { durationUs } from "../scalars.ts";
+import type { ScenarioFile } from "../scenario.ts";
+import type { SchedulerConfiguration } from "../scheduler-configuration.ts";
+import { type ScenarioSpec, scenarioSchema } from "../schema/scenario.ts";
+import { type Place, placeBelow } from "../shape.ts";
+import { checkStandby } from "../standby.ts";
+import { compileStorage } from "../storage/compile.ts";
+import { compileLonghorn } from "../storage/longhorn.ts";
+import { withTypicalPods } from "../typical-pods.ts";
+import { compileActors, type OperatedCluster, type PolicyLookup } from "./actors.ts";
+import { withAddedNodes } from "./added-nodes.ts";
+import { withAssumedDisks } from "./assumed-disks.ts";
+import { compileAutoscaling } from "./autoscaling.ts";
+import type { Resized } from "./cluster-replicas.ts";
+import type { CompileOverrides } from "./compile.ts";
+import { compileControlPlane, compileKubelet, compileMetrics, defaultTolerations } from "./control-plane.ts";
+import { compileCronJobs } from "./cron.ts";
+import { compileData } from "./data.ts";
+import { compileDescheduler } from "./descheduler.ts";
+import { checkClaims } from "./devices.ts";
+import { compileDisks } from "./disks.ts";
+import { compileDownNodes } from "./down-nodes.ts";
+import { withFailures } from "./failures.ts";
+import { withFargate } from "./fargate.ts";
+import { compileIsolation, type Isolated } from "./isolation.ts";
+import { compileNodeGroups } from "./node-groups.ts";
 import {
   compileArrivals,
   compileObjects,
   type ObjectContext,
   type ScenarioObjects,
   type WrittenObjects,
-} from "./objects.js";
-import { withOverrides } from "./overrides.js";
-import { compilePlacement } from "./placement.js";
-import { compileProvider, hasSurgeUpgrade } from "./provider.js";
-import { compileRequirements } from "./requirements.js";
+} from "./objects.ts";
+import { withOverrides } from "./overrides.ts";
+import { compilePlacement } from "./placement.ts";
+import { compileProvider, hasSurgeUpgrade } from "./provider.ts";
+import { compileRequirements } from "./requirements.ts";
 import {
   callFields,
   compilePaths,
@@ -65,12 +65,12 @@ import {
   compileServices,
   withRequestFacts,
   withWorkloadTimings,
-} from "./services.js";
-import { checkReads, withStandbyGaps } from "./stores.js";
-import { compileTopology, poolNodeTest } from "./topology.js";
-import { fittingIntervalUs, horizonWithTraces } from "./trace-end.js";
-import { checkNodeVersions, versionOf } from "./version.js";
-import { compileRollouts, compileTraces } from "./workload.js";
+} from "./services.ts";
+import { checkReads, withStandbyGaps } from "./stores.ts";
+import { compileTopology, poolNodeTest } from "./topology.ts";
+import { fittingIntervalUs, horizonWithTraces } from "./trace-end.ts";
+import { checkNodeVersions, versionOf } from "./version.ts";
+import { compileRollouts, compileTraces } from "./workload.ts";
 
 export interface ModelInput {
   readonly parsed: ScenarioFile;

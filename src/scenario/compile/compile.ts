@@ -3,39 +3,39 @@
  * objectives.
  */
 
-import type { ObjectLines } from "../../base/metrics/settings.js";
-import type { Problem } from "../../base/problem.js";
-import { unmodelledAmong } from "../../base/problem.js";
-import type { SimplificationName } from "../../base/simplification-names.js";
-import type { Micros } from "../../base/units/time.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import type { Model, RunOptions, ScenarioModel } from "../../cluster/model/model.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { KubernetesVersion } from "../../kube/api/version.js";
-import type { FileSource } from "../../kube/read/files.js";
-import type { PodConfiguration } from "../../kube/read/pod-configuration.js";
-import { Problems } from "../../kube/read/problems.js";
-import { withMigratedNamespaces } from "../../migration/scenario.js";
-import { defaultProfile } from "../../policies/profiles.js";
-import { POLICY_REGISTRY } from "../../policies/registry.js";
-import { addDeclaredAssumptions, withShownFiles } from "../assumptions.js";
-import { type Calibration, calibrationOf, explicitEntries, hasBusy } from "../busy/calibration.js";
-import { checkBusy } from "../busy/contradictions.js";
-import { declaredMetricsOf } from "../declared-metrics.js";
-import { SCENARIO_DEFAULTS } from "../defaults.js";
-import { Facts } from "../evidence/facts.js";
-import { isKubeadmConfig } from "../evidence/kubeadm.js";
-import { leavesAddressesOpen } from "../evidence/service-addresses.js";
-import { isEntryPointObject, isMetalLbObject } from "../evidence/timers.js";
-import type { Objective } from "../objectives.js";
-import { durationUs } from "../scalars.js";
-import { parseScenario, type ScenarioFile } from "../scenario.js";
-import { defaultSchedulerConfiguration, type SchedulerConfiguration } from "../scheduler-configuration.js";
-import type { Scenario } from "../schema/scenario.js";
-import { type Place, placeBelow } from "../shape.js";
-import { withTypicalPods } from "../typical-pods.js";
-import type { PolicyLookup } from "./actors.js";
-import { checkAllowedPending } from "./allowed-pending.js";
+import type { ObjectLines } from "../../base/metrics/settings.ts";
+import type { Problem } from "../../base/problem.ts";
+import { unmodelledAmong } from "../../base/problem.ts";
+import type { SimplificationName } from "../../base/simplification-names.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import type { Model, RunOptions, ScenarioModel } from "../../cluster/model/model.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { KubernetesVersion } from "../../kube/api/version.ts";
+import type { FileSource } from "../../kube/read/files.ts";
+import type { PodConfiguration } from "../../kube/read/pod-configuration.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { withMigratedNamespaces } from "../../migration/scenario.ts";
+import { defaultProfile } from "../../policies/profiles.ts";
+import { POLICY_REGISTRY } from "../../policies/registry.ts";
+import { addDeclaredAssumptions, withShownFiles } from "../assumptions.ts";
+import { type Calibration, calibrationOf, explicitEntries, hasBusy } from "../busy/calibration.ts";
+import { checkBusy } from "../busy/contradictions.ts";
+import { declaredMetricsOf } from "../declared-metrics.ts";
+import { SCENARIO_DEFAULTS } from "../defaults.ts";
+import { Facts } from "../evidence/facts.ts";
+import { isKubeadmConfig } from "../evidence/kubeadm.ts";
+import { leavesAddressesOpen } from "../evidence/service-addresses.ts";
+import { isEntryPointObject, isMetalLbObject } from "../evidence/timers.ts";
+import type { Objective } from "../objectives.ts";
+import { durationUs } from "../scalars.ts";
+import { parseScenario, type ScenarioFile } from "../scenario.ts";
+import { defaultSchedulerConfiguration, type SchedulerConfiguration } from "../scheduler-configuration.ts";
+import type { Scenario } from "../schema/scenario.ts";
+import { type Place, placeBelow } from "../shape.ts";
+import { withTypicalPods } from "../typical-pods.ts";
+import type { PolicyLookup } from "./actors.ts";
+import { checkAllowedPending } from "./allowed-pending.ts";
 import {
   checkFeatureGates,
   checkObjectives,
@@ -43,33 +43,33 @@ import {
   checkQueues,
   checkSchedulerNames,
   checkWithout,
-} from "./checks.js";
-import { compileCluster, namedMetrics } from "./cluster.js";
-import { compileClusterSet } from "./cluster-set.js";
-import { damagedStores } from "./data-damage.js";
-import { checkDisplayNames, displayNamesOf } from "./display-names.js";
-import { withExactPlacement } from "./exact-placement.js";
-import { replicationsFor } from "./failures.js";
-import { compileInputDoubts } from "./input-doubts.js";
-import { withMachineTypes } from "./machines.js";
-import { resolveObjectives } from "./objective-failures.js";
-import { compileObjects, type ObjectContext } from "./objects.js";
-import { conditionalAssumptions } from "./outage-defaults.js";
+} from "./checks.ts";
+import { compileCluster, namedMetrics } from "./cluster.ts";
+import { compileClusterSet } from "./cluster-set.ts";
+import { damagedStores } from "./data-damage.ts";
+import { checkDisplayNames, displayNamesOf } from "./display-names.ts";
+import { withExactPlacement } from "./exact-placement.ts";
+import { replicationsFor } from "./failures.ts";
+import { compileInputDoubts } from "./input-doubts.ts";
+import { withMachineTypes } from "./machines.ts";
+import { resolveObjectives } from "./objective-failures.ts";
+import { compileObjects, type ObjectContext } from "./objects.ts";
+import { conditionalAssumptions } from "./outage-defaults.ts";
 import {
   compilePolicies,
   DEFAULT_POLICY,
   loadSchedulerConfiguration,
   type PolicyContext,
   policyNamed,
-} from "./policies.js";
-import { checkProvider, compileProviderOutage } from "./provider.js";
-import { checkRequirements } from "./requirements.js";
-import { withSiteRepairs } from "./site-repairs.js";
-import { checkSizeLimits } from "./size-limits.js";
-import { storeLines } from "./store-lines.js";
-import type { NodePoolCount } from "./topology.js";
-import { versionOf } from "./version.js";
-import { withWaitSubjects } from "./wait-subjects.js";
+} from "./policies.ts";
+import { checkProvider, compileProviderOutage } from "./provider.ts";
+import { checkRequirements } from "./requirements.ts";
+import { withSiteRepairs } from "./site-repairs.ts";
+import { checkSizeLimits } from "./size-limits.ts";
+import { storeLines } from "./store-lines.ts";
+import type { NodePoolCount } from "./topology.ts";
+import { versionOf } from "./version.ts";
+import { withWaitSubjects } from "./wait-subjects.ts";
 
 /** Settings, usually from the command line, that override those in the file. */
 export interface CompileOverrides {

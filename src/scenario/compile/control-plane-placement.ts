@@ -1,17 +1,17 @@
 /**
  * Decides where the control plane's processes run: in centres, on control plane nodes, or outside the cluster.
  */
-import type { EtcdMemberModel } from "../../cluster/model/control-plane.js";
+import type { EtcdMemberModel } from "../../cluster/model/control-plane.ts";
 import {
   type ControlPlaneHost,
   locationName,
   locationOfNode,
-} from "../../cluster/network/rules/locations.js";
-import type { Problems } from "../../kube/read/problems.js";
-import type { Topology } from "../../topology/topology.js";
-import { ETCD_DEFAULTS } from "../defaults.js";
-import type { ControlPlaneInput } from "../schema/control-plane.js";
-import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
+} from "../../cluster/network/rules/locations.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import type { Topology } from "../../topology/topology.ts";
+import { ETCD_DEFAULTS } from "../defaults.ts";
+import type { ControlPlaneInput } from "../schema/control-plane.ts";
+import { addProblem, addUnknown, type Place, placeBelow } from "../shape.ts";
 
 interface Context {
   readonly topology: Topology;

@@ -3,7 +3,7 @@
  * durations to whole microseconds.
  */
 
-import { SECOND } from "../../base/units/time.js";
+import { SECOND } from "../../base/units/time.ts";
 import type {
   ApiServerModel,
   ClusterEtcdModel,
@@ -11,12 +11,12 @@ import type {
   ControlPlaneModel,
   EtcdMemberModel,
   SchedulerModel,
-} from "../../cluster/model/control-plane.js";
-import type { KubeletModel } from "../../cluster/model/kubelet.js";
-import type { MetricsModel } from "../../cluster/model/model.js";
-import type { NetworkModel } from "../../cluster/model/network.js";
-import type { Problems } from "../../kube/read/problems.js";
-import type { Topology } from "../../topology/topology.js";
+} from "../../cluster/model/control-plane.ts";
+import type { KubeletModel } from "../../cluster/model/kubelet.ts";
+import type { MetricsModel } from "../../cluster/model/model.ts";
+import type { NetworkModel } from "../../cluster/model/network.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import type { Topology } from "../../topology/topology.ts";
 import {
   API_SERVER_DEFAULTS,
   CONTROLLER_MANAGER_DEFAULTS,
@@ -26,17 +26,17 @@ import {
   METRICS_DEFAULTS,
   NETWORK_DEFAULTS,
   SCHEDULER_DEFAULTS,
-} from "../defaults.js";
-import { compileEtcdVersion } from "../etcd-version.js";
-import { durationUs, fractionOf, variateUs } from "../scalars.js";
-import { type SchedulerConfiguration, schedulerSettings } from "../scheduler-configuration.js";
-import type { ControlPlaneInput } from "../schema/control-plane.js";
-import { ETCD_QUOTA_DEFAULT } from "../schema/etcd-database.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
-import { centreId, type Instance, placeControlPlane } from "./control-plane-placement.js";
-import { compileDatabase, SIZE_FIELDS, sizeOf } from "./etcd-database.js";
-import { compileImagePulls } from "./image-pulls.js";
+} from "../defaults.ts";
+import { compileEtcdVersion } from "../etcd-version.ts";
+import { durationUs, fractionOf, variateUs } from "../scalars.ts";
+import { type SchedulerConfiguration, schedulerSettings } from "../scheduler-configuration.ts";
+import type { ControlPlaneInput } from "../schema/control-plane.ts";
+import { ETCD_QUOTA_DEFAULT } from "../schema/etcd-database.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { addProblem, addUnknown, type Place, placeBelow } from "../shape.ts";
+import { centreId, type Instance, placeControlPlane } from "./control-plane-placement.ts";
+import { compileDatabase, SIZE_FIELDS, sizeOf } from "./etcd-database.ts";
+import { compileImagePulls } from "./image-pulls.ts";
 
 /**
  * Compiles `spec.controlPlane`. `place` is the location of `spec` in the scenario file. `standby` lists the

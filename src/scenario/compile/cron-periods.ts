@@ -5,13 +5,13 @@
  * after 30m, and with `Forbid`, each starts when the one before has ended.
  */
 
-import { present } from "../../base/assert.js";
-import { MINUTE, parseDuration } from "../../base/units/time.js";
-import { DURATION_ANNOTATION } from "../../kube/api/well-known.js";
-import type { CronJob } from "../../kube/api/workloads.js";
-import { parseCron } from "../../kube/read/cron.js";
-import { cronMinutes } from "../../kube/read/cron-times.js";
-import { findTimeZone } from "../../kube/read/time-zones.js";
+import { present } from "../../base/assert.ts";
+import { MINUTE, parseDuration } from "../../base/units/time.ts";
+import { DURATION_ANNOTATION } from "../../kube/api/well-known.ts";
+import type { CronJob } from "../../kube/api/workloads.ts";
+import { parseCron } from "../../kube/read/cron.ts";
+import { cronMinutes } from "../../kube/read/cron-times.ts";
+import { findTimeZone } from "../../kube/read/time-zones.ts";
 
 /** The times are in minutes since the Unix epoch. */
 export interface CronPeriod {

@@ -3,16 +3,16 @@
  * within the run, and with `cronJobsInProgress` one for each earlier Job that has not ended.
  */
 
-import { formatDuration, MINUTE, type Micros, SECOND } from "../../base/units/time.js";
-import type { CronJobModel } from "../../cluster/model/workload.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { DURATION_ANNOTATION } from "../../kube/api/well-known.js";
-import type { CronJob, Job } from "../../kube/api/workloads.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { SCENARIO_DEFAULTS } from "../defaults.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { addProblem, type Place } from "../shape.js";
-import { cronPeriods, dueMinutes, podCountOf } from "./cron-periods.js";
+import { formatDuration, MINUTE, type Micros, SECOND } from "../../base/units/time.ts";
+import type { CronJobModel } from "../../cluster/model/workload.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { DURATION_ANNOTATION } from "../../kube/api/well-known.ts";
+import type { CronJob, Job } from "../../kube/api/workloads.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { SCENARIO_DEFAULTS } from "../defaults.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { addProblem, type Place } from "../shape.ts";
+import { cronPeriods, dueMinutes, podCountOf } from "./cron-periods.ts";
 
 export interface CompiledCronJobs {
   readonly jobs: readonly Job[];

@@ -1,16 +1,16 @@
 /** Resolves the stores that failures of the kind `dataDamage` name, and refuses those whose restore is not simulated. */
-import { hasTrait } from "../../base/failures/failure-kinds.js";
-import { qualifiedName } from "../../base/metrics/subject.js";
-import { type ApplicationModel, canBeRestored, hasOneCopy } from "../../cluster/applications/rules/model.js";
-import { storeOf, storeRulesOf } from "../../cluster/applications/rules/places.js";
-import { restoresAllMembers } from "../../cluster/applications/rules/procedures.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { addAssumption, KEY } from "../assumptions.js";
-import { fullReference } from "../scalars.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { addProblem, addUnknown, type Place } from "../shape.js";
-import type { ScopeContext } from "./failures.js";
+import { hasTrait } from "../../base/failures/failure-kinds.ts";
+import { qualifiedName } from "../../base/metrics/subject.ts";
+import { type ApplicationModel, canBeRestored, hasOneCopy } from "../../cluster/applications/rules/model.ts";
+import { storeOf, storeRulesOf } from "../../cluster/applications/rules/places.ts";
+import { restoresAllMembers } from "../../cluster/applications/rules/procedures.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { addAssumption, KEY } from "../assumptions.ts";
+import { fullReference } from "../scalars.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { addProblem, addUnknown, type Place } from "../shape.ts";
+import type { ScopeContext } from "./failures.ts";
 
 /** Returns the full names that the scopes `data` of the scenario's failures have. */
 export function damagedStores({ failures = [] }: Pick<ScenarioSpec, "failures">): string[] {

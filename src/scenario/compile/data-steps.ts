@@ -1,9 +1,9 @@
 /** Checks the steps of runbooks that act on data against the applications that they name. */
 
-import { unreachable } from "../../base/assert.js";
-import { isPlacedStore, qualifiedName } from "../../base/metrics/subject.js";
-import { isStep } from "../../base/step-kinds.js";
-import { durationText } from "../../base/units/duration-text.js";
+import { unreachable } from "../../base/assert.ts";
+import { isPlacedStore, qualifiedName } from "../../base/metrics/subject.ts";
+import { isStep } from "../../base/step-kinds.ts";
+import { durationText } from "../../base/units/duration-text.ts";
 import {
   type ApplicationModel,
   canBeRestored,
@@ -11,20 +11,20 @@ import {
   type DataStep,
   quorumOf,
   ROLES,
-} from "../../cluster/applications/rules/model.js";
-import { type PlacedStoreModel, placesOf } from "../../cluster/applications/rules/places.js";
-import { assumedStepUs, isDocumented } from "../../cluster/applications/rules/procedures.js";
-import { hasPromotableReplica } from "../../cluster/applications/rules/recovery-steps.js";
-import { Problems } from "../../kube/read/problems.js";
-import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { clusterOfCentre, linkBetween, type Topology } from "../../topology/topology.js";
-import { addAssumption, KEY } from "../assumptions.js";
-import { fullReference } from "../scalars.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
-import { hasOnlyDamage, isDamagedIn, noteCopyAfterDamage } from "./data-damage.js";
-import { centresOf } from "./locations.js";
-import type { ScenarioObjects, WrittenObjects } from "./objects.js";
+} from "../../cluster/applications/rules/model.ts";
+import { type PlacedStoreModel, placesOf } from "../../cluster/applications/rules/places.ts";
+import { assumedStepUs, isDocumented } from "../../cluster/applications/rules/procedures.ts";
+import { hasPromotableReplica } from "../../cluster/applications/rules/recovery-steps.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { clusterOfCentre, linkBetween, type Topology } from "../../topology/topology.ts";
+import { addAssumption, KEY } from "../assumptions.ts";
+import { fullReference } from "../scalars.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { addProblem, addUnknown, type Place, placeBelow } from "../shape.ts";
+import { hasOnlyDamage, isDamagedIn, noteCopyAfterDamage } from "./data-damage.ts";
+import { centresOf } from "./locations.ts";
+import type { ScenarioObjects, WrittenObjects } from "./objects.ts";
 
 export interface DataContext {
   readonly topology: Topology;

@@ -1,30 +1,30 @@
 /** Compiles `spec.data` and resolves the centres and workloads that it names. */
 
-import { isPlacedStore, qualifiedName } from "../../base/metrics/subject.js";
-import { namePattern } from "../../base/name-pattern.js";
+import { isPlacedStore, qualifiedName } from "../../base/metrics/subject.ts";
+import { namePattern } from "../../base/name-pattern.ts";
 import {
   type ApplicationModel,
   canBeRestored,
   type RecoveryModel,
-} from "../../cluster/applications/rules/model.js";
-import { type PlacedStoreModel, storeRulesOf } from "../../cluster/applications/rules/places.js";
-import type { DataModel, SingleStore } from "../../cluster/model/data.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { linkBetween, type Topology } from "../../topology/topology.js";
-import { storesWithObjective } from "../applications/single-stores.js";
-import { addAssumption, KEY } from "../assumptions.js";
-import { APPLICATION_DEFAULTS } from "../defaults.js";
-import { bytesOf, bytesPerSecondOf, durationUs, fullReference, ratePerSecond } from "../scalars.js";
-import type { DataInput } from "../schema/data.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
-import { withAcrossClusters } from "./across-clusters.js";
-import { compileBackups } from "./backups.js";
-import { hasOnlyDamage, isDamagedIn } from "./data-damage.js";
-import { type DataContext, noteMissingVolume, ownerOf, withDataSteps } from "./data-steps.js";
-import type { ScenarioObjects } from "./objects.js";
+} from "../../cluster/applications/rules/model.ts";
+import { type PlacedStoreModel, storeRulesOf } from "../../cluster/applications/rules/places.ts";
+import type { DataModel, SingleStore } from "../../cluster/model/data.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { linkBetween, type Topology } from "../../topology/topology.ts";
+import { storesWithObjective } from "../applications/single-stores.ts";
+import { addAssumption, KEY } from "../assumptions.ts";
+import { APPLICATION_DEFAULTS } from "../defaults.ts";
+import { bytesOf, bytesPerSecondOf, durationUs, fullReference, ratePerSecond } from "../scalars.ts";
+import type { DataInput } from "../schema/data.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { addProblem, addUnknown, type Place, placeBelow } from "../shape.ts";
+import { withAcrossClusters } from "./across-clusters.ts";
+import { compileBackups } from "./backups.ts";
+import { hasOnlyDamage, isDamagedIn } from "./data-damage.ts";
+import { type DataContext, noteMissingVolume, ownerOf, withDataSteps } from "./data-steps.ts";
+import type { ScenarioObjects } from "./objects.ts";
 
 /**
  * Compiles the data items. An item for a workload without `copies` gives the write rate of its application,

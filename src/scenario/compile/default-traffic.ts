@@ -1,15 +1,15 @@
 /** Compiles `workload.defaultTraffic`, which gives requests to the Services that `workload.traffic` does not list. */
-import { parseNamespacedName, withNamespace } from "../../base/metrics/subject.js";
-import { namePattern } from "../../base/name-pattern.js";
-import type { ClusterModel } from "../../cluster/model/clusters.js";
-import type { TrafficModel } from "../../cluster/model/network.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { serviceClients } from "../../kube/rules/service-clients.js";
-import type { Topology } from "../../topology/topology.js";
-import { ratePerSecond } from "../scalars.js";
-import type { WorkloadInput } from "../schema/workload.js";
-import { addUnknown, type Place } from "../shape.js";
-import type { ScenarioObjects } from "./objects.js";
+import { parseNamespacedName, withNamespace } from "../../base/metrics/subject.ts";
+import { namePattern } from "../../base/name-pattern.ts";
+import type { ClusterModel } from "../../cluster/model/clusters.ts";
+import type { TrafficModel } from "../../cluster/model/network.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { serviceClients } from "../../kube/rules/service-clients.ts";
+import type { Topology } from "../../topology/topology.ts";
+import { ratePerSecond } from "../scalars.ts";
+import type { WorkloadInput } from "../schema/workload.ts";
+import { addUnknown, type Place } from "../shape.ts";
+import type { ScenarioObjects } from "./objects.ts";
 
 /** Returns `listed` followed by the default traffic. `place` is the location of `spec`. */
 export function withDefaultTraffic(

@@ -7,21 +7,21 @@ import {
   type DeschedulerProfile,
   type EvictorArgs,
   type PodProtection,
-} from "../../cluster/isolation/rules/descheduler/policy.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { CRITICAL_PRIORITY } from "../../kube/api/well-known.js";
-import type { Field } from "../../kube/read/field.js";
-import { Problems } from "../../kube/read/problems.js";
-import type { YamlPath } from "../../kube/read/yaml-document.js";
-import { readYaml } from "../../kube/read/yaml-reader.js";
-import { durationUs } from "../scalars.js";
+} from "../../cluster/isolation/rules/descheduler/policy.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { CRITICAL_PRIORITY } from "../../kube/api/well-known.ts";
+import type { Field } from "../../kube/read/field.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import type { YamlPath } from "../../kube/read/yaml-document.ts";
+import { readYaml } from "../../kube/read/yaml-reader.ts";
+import { durationUs } from "../scalars.ts";
 import {
   deschedulerPolicy,
   type deschedulerProfile,
   evictorArgs,
   PLUGIN_ARGS,
-} from "../schema/descheduler-policy.js";
-import { addProblem, addUnknown, checkShape, type Place, placeBelow } from "../shape.js";
+} from "../schema/descheduler-policy.ts";
+import { addProblem, addUnknown, checkShape, type Place, placeBelow } from "../shape.ts";
 
 type ProfileInput = z.infer<typeof deschedulerProfile>;
 type ExtensionPoint = "deschedule" | "balance";

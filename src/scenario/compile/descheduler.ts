@@ -4,16 +4,16 @@ import {
   type DeschedulerPlugin,
   type DeschedulerPolicy,
   REQUIRED_AFFINITY,
-} from "../../cluster/isolation/rules/descheduler/policy.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { readYaml } from "../../kube/read/yaml-reader.js";
-import { pathBeside } from "../paths.js";
-import { durationUs } from "../scalars.js";
-import { DEFAULT_INTERVAL, type DeschedulerInput, PLUGINS_WITHOUT_ARGS } from "../schema/descheduler.js";
-import { addProblem, placeBelow } from "../shape.js";
-import { PLUGINS_AT, readDeschedulerPolicy, type WrittenPolicy } from "./descheduler-policy.js";
-import type { ObjectContext } from "./objects.js";
+} from "../../cluster/isolation/rules/descheduler/policy.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { readYaml } from "../../kube/read/yaml-reader.ts";
+import { pathBeside } from "../paths.ts";
+import { durationUs } from "../scalars.ts";
+import { DEFAULT_INTERVAL, type DeschedulerInput, PLUGINS_WITHOUT_ARGS } from "../schema/descheduler.ts";
+import { addProblem, placeBelow } from "../shape.ts";
+import { PLUGINS_AT, readDeschedulerPolicy, type WrittenPolicy } from "./descheduler-policy.ts";
+import type { ObjectContext } from "./objects.ts";
 
 /** `found` holds the policies in the scenario's manifests. */
 export function compileDescheduler(

@@ -1,7 +1,7 @@
 /** Turns the devices of node pools into ResourceSlices and DeviceClasses, and checks the pods' claims. */
 
-import { closestOf } from "../../base/spelling.js";
-import type { ArrivalModel } from "../../cluster/model/workload.js";
+import { closestOf } from "../../base/spelling.ts";
+import type { ArrivalModel } from "../../cluster/model/workload.ts";
 import {
   ANNOTATION_PER_NODE,
   type Device,
@@ -13,15 +13,15 @@ import {
   qualifiedName,
   type ResourceSlice,
   withClaimsReleased,
-} from "../../kube/api/devices.js";
-import { newMetadata } from "../../kube/api/metadata.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { podSpecOf } from "../../kube/rules/workload-kinds.js";
-import { quantityOf } from "../scalars.js";
-import type { PoolDevicesInput } from "../schema/devices.js";
-import type { TopologyInput } from "../schema/topology.js";
-import { addProblem, type Place } from "../shape.js";
+} from "../../kube/api/devices.ts";
+import { newMetadata } from "../../kube/api/metadata.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { podSpecOf } from "../../kube/rules/workload-kinds.ts";
+import { quantityOf } from "../scalars.ts";
+import type { PoolDevicesInput } from "../schema/devices.ts";
+import type { TopologyInput } from "../schema/topology.ts";
+import { addProblem, type Place } from "../shape.ts";
 
 /**
  * Returns the label that gives a pool's nodes their devices. It depends only on the declaration, so equal pools in

@@ -1,27 +1,27 @@
 /** Compiles `topology.disks`, `workload.diskWrites` and `kubelet.evictionHard`. */
-import { namePattern } from "../../base/name-pattern.js";
+import { namePattern } from "../../base/name-pattern.ts";
 import type {
   DiskAmount,
   DiskModel,
   DiskSettings,
   DiskWrite,
   DiskWriter,
-} from "../../cluster/load/rules/disk-model.js";
-import { diskOf, diskSettingsOf } from "../../cluster/load/rules/node-disk.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { PodSpec, Volume } from "../../kube/api/pods.js";
-import type { Job } from "../../kube/api/workloads.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { Topology } from "../../topology/topology.js";
-import { addAssumption, KEY } from "../assumptions.js";
-import { DISK_DEFAULTS } from "../defaults.js";
-import { bytesOf, fractionOf, growthPerSecondOf } from "../scalars.js";
-import type { DiskWriteInput, NodeDiskInput } from "../schema/disks.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
-import { runsOf } from "./init-containers.js";
-import { type ObjectContext, type ScenarioObjects, workloadsNamed } from "./objects.js";
+} from "../../cluster/load/rules/disk-model.ts";
+import { diskOf, diskSettingsOf } from "../../cluster/load/rules/node-disk.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { PodSpec, Volume } from "../../kube/api/pods.ts";
+import type { Job } from "../../kube/api/workloads.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { Topology } from "../../topology/topology.ts";
+import { addAssumption, KEY } from "../assumptions.ts";
+import { DISK_DEFAULTS } from "../defaults.ts";
+import { bytesOf, fractionOf, growthPerSecondOf } from "../scalars.ts";
+import type { DiskWriteInput, NodeDiskInput } from "../schema/disks.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { addProblem, addUnknown, type Place, placeBelow } from "../shape.ts";
+import { runsOf } from "./init-containers.ts";
+import { type ObjectContext, type ScenarioObjects, workloadsNamed } from "./objects.ts";
 
 /** `jobs` are the Jobs that the CronJobs create. */
 export function compileDisks(

@@ -1,8 +1,8 @@
 /** Collects the display names of a scenario. */
-import type { DisplayNames } from "../../base/display-names.js";
-import type { Problems } from "../../kube/read/problems.js";
-import type { Scenario } from "../schema/scenario.js";
-import { addProblem, type Place } from "../shape.js";
+import type { DisplayNames } from "../../base/display-names.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import type { Scenario } from "../schema/scenario.ts";
+import { addProblem, type Place } from "../shape.ts";
 
 const KEY = /^(?:service\/[a-z\d-]+|site|centre|namespace|pool)\/[a-z\d][a-z\d.-]*$/;
 

@@ -1,12 +1,12 @@
 /** Compiles the rules by which a `dns` entry point checks its centres and chooses among them. */
-import type { DnsEntryPointModel } from "../../cluster/entry-points/rules/model.js";
-import type { Problems } from "../../kube/read/problems.js";
-import type { Topology } from "../../topology/topology.js";
-import { serviceNamed } from "../discovery.js";
-import type { EntryPointInput } from "../schema/entry-points.js";
-import { addProblem, type Place, placeBelow } from "../shape.js";
-import { centresOf } from "./locations.js";
-import type { ScenarioObjects } from "./objects.js";
+import type { DnsEntryPointModel } from "../../cluster/entry-points/rules/model.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import type { Topology } from "../../topology/topology.ts";
+import { serviceNamed } from "../discovery.ts";
+import type { EntryPointInput } from "../schema/entry-points.ts";
+import { addProblem, type Place, placeBelow } from "../shape.ts";
+import { centresOf } from "./locations.ts";
+import type { ScenarioObjects } from "./objects.ts";
 
 type Rules = Pick<
   DnsEntryPointModel,

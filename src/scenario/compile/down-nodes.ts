@@ -1,11 +1,11 @@
 /** Keeps the nodes that are not Ready in a snapshot out of service. A simulated kubelet would make them healthy. */
-import { counted } from "../../base/text-table.js";
-import type { ControlPlaneModel } from "../../cluster/model/control-plane.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { Node } from "../../kube/api/nodes.js";
-import type { Topology } from "../../topology/topology.js";
-import { addAssumption } from "../assumptions.js";
-import type { ObjectContext } from "./objects.js";
+import { counted } from "../../base/text-table.ts";
+import type { ControlPlaneModel } from "../../cluster/model/control-plane.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { Node } from "../../kube/api/nodes.ts";
+import type { Topology } from "../../topology/topology.ts";
+import { addAssumption } from "../assumptions.ts";
+import type { ObjectContext } from "./objects.ts";
 
 /** An ideal control plane has no kubelets, so there only the nodes' taints keep pods away. */
 export function compileDownNodes(

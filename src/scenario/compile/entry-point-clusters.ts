@@ -1,9 +1,9 @@
 /** Refuses the entry points that would carry requests between clusters in a way that is not simulated. */
-import { isPerCluster } from "../../cluster/entry-points/rules/cluster-instances.js";
-import type { EntryPointModel } from "../../cluster/entry-points/rules/model.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { clusterNames, clusterOfCentre, type Topology } from "../../topology/topology.js";
-import { addProblem, type Place } from "../shape.js";
+import { isPerCluster } from "../../cluster/entry-points/rules/cluster-instances.ts";
+import type { EntryPointModel } from "../../cluster/entry-points/rules/model.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { clusterNames, clusterOfCentre, type Topology } from "../../topology/topology.ts";
+import { addProblem, type Place } from "../shape.ts";
 
 /** `place` is the location of the list. */
 export function checkAcrossClusters(

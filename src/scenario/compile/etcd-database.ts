@@ -1,12 +1,12 @@
 /** Compiles the fields for the size of etcd's database, for a Scenario and for an EtcdStudy. */
-import { wholeValue } from "../../base/units/quantity.js";
-import { formatDuration, SECOND } from "../../base/units/time.js";
-import type { DatabaseModel, MaintenanceCommand } from "../../etcd/model.js";
-import { DEFRAGMENTATION_US_PER_GB } from "../../etcd/model.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { durationUs, fractionOf, growthPerSecondOf, quantityOf } from "../scalars.js";
-import { ETCD_WRITE_SIZE_DEFAULT, type EtcdDatabaseInput } from "../schema/etcd-database.js";
-import { addProblem, type Place } from "../shape.js";
+import { wholeValue } from "../../base/units/quantity.ts";
+import { formatDuration, SECOND } from "../../base/units/time.ts";
+import type { DatabaseModel, MaintenanceCommand } from "../../etcd/model.ts";
+import { DEFRAGMENTATION_US_PER_GB } from "../../etcd/model.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { durationUs, fractionOf, growthPerSecondOf, quantityOf } from "../scalars.ts";
+import { ETCD_WRITE_SIZE_DEFAULT, type EtcdDatabaseInput } from "../schema/etcd-database.ts";
+import { addProblem, type Place } from "../shape.ts";
 
 /** The fields that give the database contents. */
 export const SIZE_FIELDS = ["liveData", "fileSize", "growth", "rewrites"] as const;

@@ -2,16 +2,16 @@
  * Applies `exact`, `updated`, `primaryOn` and `synchronousOn` of `workload.placement` to the finished model, because one entry can
  * name the nodes of several clusters.
  */
-import { type ApplicationModel, namesReplicas } from "../../cluster/applications/rules/model.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { podSpecOf, subjectOf, workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
-import { fullReference } from "../scalars.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import type { WorkloadInput } from "../schema/workload.js";
-import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
-import { mergedTopology } from "./merge-clusters.js";
-import type { ObjectContext } from "./objects.js";
+import { type ApplicationModel, namesReplicas } from "../../cluster/applications/rules/model.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { podSpecOf, subjectOf, workloadKindOfSubject } from "../../kube/rules/workload-kinds.ts";
+import { fullReference } from "../scalars.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import type { WorkloadInput } from "../schema/workload.ts";
+import { addProblem, addUnknown, type Place, placeBelow } from "../shape.ts";
+import { mergedTopology } from "./merge-clusters.ts";
+import type { ObjectContext } from "./objects.ts";
 
 type Entry = NonNullable<WorkloadInput["placement"]>[number] & { readonly at: Place };
 

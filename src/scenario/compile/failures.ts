@@ -3,34 +3,34 @@
  * into one failure per target.
  */
 
-import { FAILURE_KINDS, hasTrait } from "../../base/failures/failure-kinds.js";
-import type { FailureParameters } from "../../base/failures/fault-injector.js";
-import { releasedFailureKind } from "../../base/failures/released-kinds.js";
-import { type FailureTarget, isMachine } from "../../base/failures/targets.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import type { Variate } from "../../base/units/variate.js";
-import type { ApplicationModel } from "../../cluster/applications/rules/model.js";
-import { type PlacedStoreModel, placesOf } from "../../cluster/applications/rules/places.js";
-import type { EntryPointHost } from "../../cluster/entry-points/rules/model.js";
-import type { ControlPlaneModel } from "../../cluster/model/control-plane.js";
-import type { DataModel } from "../../cluster/model/data.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import type { Model } from "../../cluster/model/model.js";
-import { clusterAt, locationName } from "../../cluster/network/rules/locations.js";
-import { quantile } from "../../engine/variates.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { clusterNames, type Topology } from "../../topology/topology.js";
-import { PUBLISHED_RATES } from "../defaults.js";
-import { targetInSeparateRuns } from "../failure-classes.js";
-import { PARAMETER_GROUPS } from "../failure-parameters.js";
-import { keysGiven } from "../fields.js";
-import { durationUs, fullReference, variateUs } from "../scalars.js";
-import type { FailureInput, ScopeInput } from "../schema/failures.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
-import { resolveDamagedStore } from "./data-damage.js";
-import type { ScenarioObjects } from "./objects.js";
+import { FAILURE_KINDS, hasTrait } from "../../base/failures/failure-kinds.ts";
+import type { FailureParameters } from "../../base/failures/fault-injector.ts";
+import { releasedFailureKind } from "../../base/failures/released-kinds.ts";
+import { type FailureTarget, isMachine } from "../../base/failures/targets.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import type { Variate } from "../../base/units/variate.ts";
+import type { ApplicationModel } from "../../cluster/applications/rules/model.ts";
+import { type PlacedStoreModel, placesOf } from "../../cluster/applications/rules/places.ts";
+import type { EntryPointHost } from "../../cluster/entry-points/rules/model.ts";
+import type { ControlPlaneModel } from "../../cluster/model/control-plane.ts";
+import type { DataModel } from "../../cluster/model/data.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { clusterAt, locationName } from "../../cluster/network/rules/locations.ts";
+import { quantile } from "../../engine/variates.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { clusterNames, type Topology } from "../../topology/topology.ts";
+import { PUBLISHED_RATES } from "../defaults.ts";
+import { targetInSeparateRuns } from "../failure-classes.ts";
+import { PARAMETER_GROUPS } from "../failure-parameters.ts";
+import { keysGiven } from "../fields.ts";
+import { durationUs, fullReference, variateUs } from "../scalars.ts";
+import type { FailureInput, ScopeInput } from "../schema/failures.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { addProblem, addUnknown, type Place, placeBelow } from "../shape.ts";
+import { resolveDamagedStore } from "./data-damage.ts";
+import type { ScenarioObjects } from "./objects.ts";
 
 const NO_ETCD_MEMBERS =
   "expected a control plane with etcd members, but a managed or external etcd is not simulated";

@@ -3,16 +3,16 @@
  * "fargate-pod-configuration"). A webhook and a scheduler of EKS bring that about. Here, a node selector and a toleration
  * take their place, so that the default scheduler and a node autoscaler give the same result.
  */
-import { parseQuantity } from "../../base/units/quantity.js";
-import { FARGATE_GROUP, type Node, nodeGroupOf } from "../../kube/api/nodes.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { PodSpec } from "../../kube/api/pods.js";
-import { LABEL_COMPUTE_TYPE } from "../../kube/api/well-known.js";
-import { topControllers } from "../../kube/rules/snapshot/workloads.js";
-import { isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.js";
-import { DEFAULT_SCHEDULER_NAME } from "../../policies/profiles.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import type { ScenarioObjects } from "./objects.js";
+import { parseQuantity } from "../../base/units/quantity.ts";
+import { FARGATE_GROUP, type Node, nodeGroupOf } from "../../kube/api/nodes.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
+import { LABEL_COMPUTE_TYPE } from "../../kube/api/well-known.ts";
+import { topControllers } from "../../kube/rules/snapshot/workloads.ts";
+import { isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.ts";
+import { DEFAULT_SCHEDULER_NAME } from "../../policies/profiles.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import type { ScenarioObjects } from "./objects.ts";
 
 /** The largest pod that Fargate runs. */
 const LARGEST = { cpu: "16", memory: "120Gi", "ephemeral-storage": "175Gi", pods: "1" };

@@ -1,13 +1,13 @@
 /** Compiles `network.globalServices`, and checks that each cluster has what its pods call. */
-import { isPlacedStore, qualifiedName, withNamespace } from "../../base/metrics/subject.js";
-import type { CallModel } from "../../cluster/discovery/rules/model.js";
-import type { ClusterModel } from "../../cluster/model/clusters.js";
-import type { NetworkModel } from "../../cluster/model/network.js";
-import { workloadsBehind } from "../../cluster/model/request-rates.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { addProblem, addUnknown } from "../shape.js";
-import type { ObjectContext, ScenarioObjects } from "./objects.js";
+import { isPlacedStore, qualifiedName, withNamespace } from "../../base/metrics/subject.ts";
+import type { CallModel } from "../../cluster/discovery/rules/model.ts";
+import type { ClusterModel } from "../../cluster/model/clusters.ts";
+import type { NetworkModel } from "../../cluster/model/network.ts";
+import { workloadsBehind } from "../../cluster/model/request-rates.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { addProblem, addUnknown } from "../shape.ts";
+import type { ObjectContext, ScenarioObjects } from "./objects.ts";
 
 export function compileGlobalServices(
   { network }: ScenarioSpec,

@@ -1,8 +1,8 @@
 /** Compiles the fields of `spec.kubelet` that say how nodes get their images. */
-import type { ImagePullModel } from "../../cluster/model/kubelet.js";
-import type { Problems } from "../../kube/read/problems.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { addProblem, type Place } from "../shape.js";
+import type { ImagePullModel } from "../../cluster/model/kubelet.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { addProblem, type Place } from "../shape.ts";
 
 type KubeletInput = NonNullable<ScenarioSpec["kubelet"]>;
 

@@ -1,17 +1,17 @@
 /** Compiles the annotations with which an Ingress changes how ingress-nginx retries the requests to its backends. */
 
-import { SECOND } from "../../base/units/time.js";
-import type { IngressRetries } from "../../cluster/entry-points/rules/model.js";
-import type { Labels } from "../../kube/api/metadata.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { RouteObject } from "../../kube/api/routes.js";
-import { exposures } from "../../kube/rules/exposure.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { ENTRY_POINT_DEFAULTS } from "../defaults.js";
-import { manifestsOf, nameIn, textIn } from "../evidence/manifests.js";
-import { durationUs } from "../scalars.js";
-import type { EntryPointInput } from "../schema/entry-points.js";
-import type { WrittenObjects } from "./objects.js";
+import { SECOND } from "../../base/units/time.ts";
+import type { IngressRetries } from "../../cluster/entry-points/rules/model.ts";
+import type { Labels } from "../../kube/api/metadata.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { RouteObject } from "../../kube/api/routes.ts";
+import { exposures } from "../../kube/rules/exposure.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { ENTRY_POINT_DEFAULTS } from "../defaults.ts";
+import { manifestsOf, nameIn, textIn } from "../evidence/manifests.ts";
+import { durationUs } from "../scalars.ts";
+import type { EntryPointInput } from "../schema/entry-points.ts";
+import type { WrittenObjects } from "./objects.ts";
 
 const PROXY = "nginx.ingress.kubernetes.io/proxy-";
 

@@ -1,15 +1,15 @@
 /** Compiles `workload.initContainers` into a duration for each workload and init container. */
 
-import type { Variate } from "../../base/units/variate.js";
-import type { KubeletModel } from "../../cluster/model/kubelet.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { isSidecar } from "../../kube/api/pods.js";
-import type { Job } from "../../kube/api/workloads.js";
-import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { variateUs } from "../scalars.js";
-import type { InitContainerInput } from "../schema/load.js";
-import { addUnknown, placeBelow } from "../shape.js";
-import { type ObjectContext, type ScenarioObjects, workloadsNamed } from "./objects.js";
+import type { Variate } from "../../base/units/variate.ts";
+import type { KubeletModel } from "../../cluster/model/kubelet.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { isSidecar } from "../../kube/api/pods.ts";
+import type { Job } from "../../kube/api/workloads.ts";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { variateUs } from "../scalars.ts";
+import type { InitContainerInput } from "../schema/load.ts";
+import { addUnknown, placeBelow } from "../shape.ts";
+import { type ObjectContext, type ScenarioObjects, workloadsNamed } from "./objects.ts";
 
 /**
  * Returns the duration of each configured init container, or an empty object if the scenario sets none.

@@ -1,10 +1,10 @@
 /** Puts the warnings that qualify only some objectives into the model, where the simplifications find them. */
 
-import type { Problem } from "../../base/problem.js";
-import { WARNINGS } from "../../base/warnings.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import type { InputDoubt } from "../../cluster/model/dependencies.js";
-import type { Model } from "../../cluster/model/model.js";
+import type { Problem } from "../../base/problem.ts";
+import { WARNINGS } from "../../base/warnings.ts";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import type { InputDoubt } from "../../cluster/model/dependencies.ts";
+import type { Model } from "../../cluster/model/model.ts";
 
 export function compileInputDoubts(problems: readonly Problem[], model: Model): Pick<Model, "inputDoubts"> {
   const doubts = problems.flatMap(({ warning, doubt = {} }): InputDoubt[] => {

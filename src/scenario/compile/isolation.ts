@@ -4,34 +4,34 @@
  * and nodes.
  */
 
-import { fromMilli } from "../../base/units/quantity.js";
+import { fromMilli } from "../../base/units/quantity.ts";
 import {
   type Dimension,
   DOMAINS,
   type Domain,
   TOPOLOGY_KEYS,
-} from "../../cluster/isolation/rules/dimensions.js";
-import { Enforcement } from "../../cluster/isolation/rules/enforce.js";
-import type { IsolationModel } from "../../cluster/isolation/rules/model.js";
+} from "../../cluster/isolation/rules/dimensions.ts";
+import { Enforcement } from "../../cluster/isolation/rules/enforce.ts";
+import type { IsolationModel } from "../../cluster/isolation/rules/model.ts";
 import type {
   Bound,
   IsolationDemand,
   IsolationRule,
   SurvivorMinimum,
-} from "../../cluster/isolation/rules/rules.js";
-import { arrivingWorkload, type Workload, workloadsOf } from "../../cluster/isolation/rules/workloads.js";
-import type { ArrivalModel } from "../../cluster/model/workload.js";
-import type { NodeSelectorRequirement } from "../../kube/api/affinity.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { Problems } from "../../kube/read/problems.js";
-import { withinQuotas } from "../../kube/rules/admission.js";
-import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
-import { LABEL_POOL, type Topology } from "../../topology/topology.js";
-import { contradictions } from "../isolation-contradictions.js";
-import { Subjects } from "../isolation-subjects.js";
-import { quantityOf } from "../scalars.js";
-import { type IsolationRuleInput, type NodeSelectionInput, SURVIVORS_PATTERN } from "../schema/isolation.js";
-import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
+} from "../../cluster/isolation/rules/rules.ts";
+import { arrivingWorkload, type Workload, workloadsOf } from "../../cluster/isolation/rules/workloads.ts";
+import type { ArrivalModel } from "../../cluster/model/workload.ts";
+import type { NodeSelectorRequirement } from "../../kube/api/affinity.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { withinQuotas } from "../../kube/rules/admission.ts";
+import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.ts";
+import { LABEL_POOL, type Topology } from "../../topology/topology.ts";
+import { contradictions } from "../isolation-contradictions.ts";
+import { Subjects } from "../isolation-subjects.ts";
+import { quantityOf } from "../scalars.ts";
+import { type IsolationRuleInput, type NodeSelectionInput, SURVIVORS_PATTERN } from "../schema/isolation.ts";
+import { addProblem, addUnknown, type Place, placeBelow } from "../shape.ts";
 
 /** The parts of the model that isolation rules modify. */
 export interface Isolated {

@@ -3,45 +3,45 @@
  * is one type in one zone. Its nodes get the labels and taints of its NodePool. If the manifests have no NodePool, one is
  * made up for each set of taints. A NodePool without such pools gets its types from `sourceOfNodePool`.
  */
-import { listText } from "../../base/words.js";
+import { listText } from "../../base/words.ts";
 import {
   intersects,
   labelRequirements,
   normalizedKey,
-} from "../../cluster/autoscaling/rules/karpenter/requirements.js";
-import { byWeight, poolRequirementsOf } from "../../cluster/autoscaling/rules/karpenter/templates.js";
-import { KARPENTER_DEFAULTS } from "../../cluster/autoscaling/rules/karpenter/types.js";
-import type { KarpenterModel, NodeGroupModel } from "../../cluster/autoscaling/rules/model.js";
+} from "../../cluster/autoscaling/rules/karpenter/requirements.ts";
+import { byWeight, poolRequirementsOf } from "../../cluster/autoscaling/rules/karpenter/templates.ts";
+import { KARPENTER_DEFAULTS } from "../../cluster/autoscaling/rules/karpenter/types.ts";
+import type { KarpenterModel, NodeGroupModel } from "../../cluster/autoscaling/rules/model.ts";
 import {
   DO_NOT_DISRUPT,
   LABEL_CAPACITY_TYPE,
   LABEL_NODE_POOL,
   type NodePool,
   type NodePoolRequirement,
-} from "../../kube/api/karpenter.js";
-import { type Labels, newMetadata } from "../../kube/api/metadata.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { Taint } from "../../kube/api/tolerations.js";
-import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../kube/api/well-known.js";
-import { LABEL_INSTANCE_TYPE } from "../../kube/machines/allocatable.js";
-import { machineType } from "../../kube/machines/catalogue.js";
-import { cloudOf, providerLabelsOf } from "../../kube/machines/karpenter-labels.js";
-import { capacityTypeOf } from "../../kube/machines/prices.js";
-import { EKS_AUTO_MODE_GROUP, providerOfNode } from "../../kube/providers/detect.js";
-import { DEFAULT_EXPIRE_AFTER_US } from "../../kube/read/kinds/karpenter.js";
-import type { Topology } from "../../topology/topology.js";
-import { addAssumption, KEY } from "../assumptions.js";
-import { SCENARIO_DEFAULTS } from "../defaults.js";
-import { withDefaults } from "../fields.js";
-import { durationUs, fractionOf } from "../scalars.js";
-import { NODE_DEFAULTS } from "../schema/autoscaling.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { addProblem, addUnknown } from "../shape.js";
-import { type NodesInput, poolsOf } from "./autoscaling.js";
-import { nodeAgesUs } from "./node-ages.js";
-import { type SourceFacts, sharedTaints, sourceOfNodePool } from "./node-sources.js";
-import type { ObjectContext } from "./objects.js";
-import type { NodeSource } from "./spare-nodes.js";
+} from "../../kube/api/karpenter.ts";
+import { type Labels, newMetadata } from "../../kube/api/metadata.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { Taint } from "../../kube/api/tolerations.ts";
+import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../kube/api/well-known.ts";
+import { LABEL_INSTANCE_TYPE } from "../../kube/machines/allocatable.ts";
+import { machineType } from "../../kube/machines/catalogue.ts";
+import { cloudOf, providerLabelsOf } from "../../kube/machines/karpenter-labels.ts";
+import { capacityTypeOf } from "../../kube/machines/prices.ts";
+import { EKS_AUTO_MODE_GROUP, providerOfNode } from "../../kube/providers/detect.ts";
+import { DEFAULT_EXPIRE_AFTER_US } from "../../kube/read/kinds/karpenter.ts";
+import type { Topology } from "../../topology/topology.ts";
+import { addAssumption, KEY } from "../assumptions.ts";
+import { SCENARIO_DEFAULTS } from "../defaults.ts";
+import { withDefaults } from "../fields.ts";
+import { durationUs, fractionOf } from "../scalars.ts";
+import { NODE_DEFAULTS } from "../schema/autoscaling.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { addProblem, addUnknown } from "../shape.ts";
+import { type NodesInput, poolsOf } from "./autoscaling.ts";
+import { nodeAgesUs } from "./node-ages.ts";
+import { type SourceFacts, sharedTaints, sourceOfNodePool } from "./node-sources.ts";
+import type { ObjectContext } from "./objects.ts";
+import type { NodeSource } from "./spare-nodes.ts";
 
 /** A scalable pool of the scenario. */
 interface Group {

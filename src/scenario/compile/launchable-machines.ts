@@ -5,7 +5,7 @@
  * can allow a thousand instance types. It gets those of its present nodes, and the few from the catalogue that are the
  * cheapest for its pods, in steps of at least twice the price.
  */
-import { parseQuantity, wholeValue } from "../../base/units/quantity.js";
+import { parseQuantity, wholeValue } from "../../base/units/quantity.ts";
 import {
   type Amounts,
   amountsOf,
@@ -13,13 +13,13 @@ import {
   minus,
   requestsOf,
   sumOf,
-} from "../../cluster/autoscaling/rules/karpenter/amounts.js";
+} from "../../cluster/autoscaling/rules/karpenter/amounts.ts";
 import {
   podRequirementsOf,
   toleratingSoftTaints,
   untoleratedTaint,
   withoutFirstRequiredTerm,
-} from "../../cluster/autoscaling/rules/karpenter/pods.js";
+} from "../../cluster/autoscaling/rules/karpenter/pods.ts";
 import {
   allows,
   allowsAbsence,
@@ -31,19 +31,19 @@ import {
   oneOf,
   type Requirement,
   WELL_KNOWN_LABELS,
-} from "../../cluster/autoscaling/rules/karpenter/requirements.js";
-import { poolRequirementsOf } from "../../cluster/autoscaling/rules/karpenter/templates.js";
-import { LABEL_CAPACITY_TYPE, LABEL_NODE_POOL, type NodePool } from "../../kube/api/karpenter.js";
-import type { Labels, ResourceList } from "../../kube/api/metadata.js";
-import type { PodSpec } from "../../kube/api/pods.js";
-import type { Taint } from "../../kube/api/tolerations.js";
-import { LABEL_HOSTNAME, machineLabels } from "../../kube/api/well-known.js";
-import { allocatableOf, LABEL_INSTANCE_TYPE, labelsOf } from "../../kube/machines/allocatable.js";
-import type { MachineType } from "../../kube/machines/catalogue.js";
-import { isProviderLabel, providerLabelsOf } from "../../kube/machines/karpenter-labels.js";
-import { capacityTypeOf, relativePrice } from "../../kube/machines/prices.js";
-import type { TopologyNode } from "../../topology/topology.js";
-import type { PodDemands, TemplateDemand } from "./pod-demands.js";
+} from "../../cluster/autoscaling/rules/karpenter/requirements.ts";
+import { poolRequirementsOf } from "../../cluster/autoscaling/rules/karpenter/templates.ts";
+import { LABEL_CAPACITY_TYPE, LABEL_NODE_POOL, type NodePool } from "../../kube/api/karpenter.ts";
+import type { Labels, ResourceList } from "../../kube/api/metadata.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
+import type { Taint } from "../../kube/api/tolerations.ts";
+import { LABEL_HOSTNAME, machineLabels } from "../../kube/api/well-known.ts";
+import { allocatableOf, LABEL_INSTANCE_TYPE, labelsOf } from "../../kube/machines/allocatable.ts";
+import type { MachineType } from "../../kube/machines/catalogue.ts";
+import { isProviderLabel, providerLabelsOf } from "../../kube/machines/karpenter-labels.ts";
+import { capacityTypeOf, relativePrice } from "../../kube/machines/prices.ts";
+import type { TopologyNode } from "../../topology/topology.ts";
+import type { PodDemands, TemplateDemand } from "./pod-demands.ts";
 
 /** A kind of node, whatever its zone. */
 export interface Machine {

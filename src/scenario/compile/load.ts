@@ -3,25 +3,25 @@
  * time.
  */
 
-import { wholeValue } from "../../base/units/quantity.js";
-import { SECOND } from "../../base/units/time.js";
-import { type RequestCost, withMoreWork } from "../../cluster/load/rules/cost.js";
-import type { DemandStep, RatePattern } from "../../cluster/load/rules/demand.js";
-import type { LoadModel, MemoryUse, UsersModel } from "../../cluster/load/rules/model.js";
-import type { TrafficModel } from "../../cluster/model/network.js";
-import type { Job } from "../../kube/api/workloads.js";
-import { readCsv } from "../../kube/read/csv.js";
-import { readRateSeries } from "../../kube/read/rate-series.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { explicitEntries } from "../busy/calibration.js";
-import { pathBeside } from "../paths.js";
-import { durationUs, fractionOf, fullReference, growthPerSecondOf, quantityOf } from "../scalars.js";
-import type { RequestCostInput, ShapeInput } from "../schema/load.js";
-import type { WorkloadInput } from "../schema/workload.js";
-import { addProblem, type Place, placeBelow } from "../shape.js";
-import { hasLoadSettings, type ServiceUsers } from "../traffic.js";
-import { runsOf } from "./init-containers.js";
-import { type ObjectContext, type ScenarioObjects, workloadsNamed } from "./objects.js";
+import { wholeValue } from "../../base/units/quantity.ts";
+import { SECOND } from "../../base/units/time.ts";
+import { type RequestCost, withMoreWork } from "../../cluster/load/rules/cost.ts";
+import type { DemandStep, RatePattern } from "../../cluster/load/rules/demand.ts";
+import type { LoadModel, MemoryUse, UsersModel } from "../../cluster/load/rules/model.ts";
+import type { TrafficModel } from "../../cluster/model/network.ts";
+import type { Job } from "../../kube/api/workloads.ts";
+import { readCsv } from "../../kube/read/csv.ts";
+import { readRateSeries } from "../../kube/read/rate-series.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { explicitEntries } from "../busy/calibration.ts";
+import { pathBeside } from "../paths.ts";
+import { durationUs, fractionOf, fullReference, growthPerSecondOf, quantityOf } from "../scalars.ts";
+import type { RequestCostInput, ShapeInput } from "../schema/load.ts";
+import type { WorkloadInput } from "../schema/workload.ts";
+import { addProblem, type Place, placeBelow } from "../shape.ts";
+import { hasLoadSettings, type ServiceUsers } from "../traffic.ts";
+import { runsOf } from "./init-containers.ts";
+import { type ObjectContext, type ScenarioObjects, workloadsNamed } from "./objects.ts";
 
 /** The interval at which the request queues are updated. */
 const STEP_US = SECOND;

@@ -1,7 +1,7 @@
 /** Resolves the name of a centre, a site or a cluster. */
-import type { Problems } from "../../kube/read/problems.js";
-import type { Topology } from "../../topology/topology.js";
-import { addUnknown, type Place } from "../shape.js";
+import type { Problems } from "../../kube/read/problems.ts";
+import type { Topology } from "../../topology/topology.ts";
+import { addUnknown, type Place } from "../shape.ts";
 
 /** Returns the ids of a centre, or of a site's or a cluster's centres. An unknown name is reported at `place`. */
 export function centresOf(

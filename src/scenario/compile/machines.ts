@@ -1,16 +1,16 @@
 /** Fills in the resources, labels and prices of node pools that name a machine type. */
-import { allocatableOf, LABEL_INSTANCE_TYPE, labelsOf } from "../../kube/machines/allocatable.js";
-import { machineType, machineTypes } from "../../kube/machines/catalogue.js";
-import { defaultPodLimit } from "../../kube/machines/pod-limit.js";
-import { capacityTypeOf, type PriceList, priceOf } from "../../kube/machines/prices.js";
-import { readPrices } from "../../kube/read/prices.js";
-import { readTableContent } from "../../kube/read/table-file.js";
-import { pathBeside } from "../paths.js";
-import { ownPriceOf } from "../procurement.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import type { NodePoolInput } from "../schema/topology.js";
-import { addProblem, addUnknown, placeBelow } from "../shape.js";
-import type { ObjectContext } from "./objects.js";
+import { allocatableOf, LABEL_INSTANCE_TYPE, labelsOf } from "../../kube/machines/allocatable.ts";
+import { machineType, machineTypes } from "../../kube/machines/catalogue.ts";
+import { defaultPodLimit } from "../../kube/machines/pod-limit.ts";
+import { capacityTypeOf, type PriceList, priceOf } from "../../kube/machines/prices.ts";
+import { readPrices } from "../../kube/read/prices.ts";
+import { readTableContent } from "../../kube/read/table-file.ts";
+import { pathBeside } from "../paths.ts";
+import { ownPriceOf } from "../procurement.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import type { NodePoolInput } from "../schema/topology.ts";
+import { addProblem, addUnknown, placeBelow } from "../shape.ts";
+import type { ObjectContext } from "./objects.ts";
 
 /** Returns the spec with `allocatable`, `labels` and `price` filled in. What a pool sets itself is kept. */
 export function withMachineTypes(spec: ScenarioSpec, context: ObjectContext): ScenarioSpec {

@@ -1,11 +1,11 @@
 /** Lists the nodes, control plane processes and objects of several clusters together (cluster/model/clusters.ts). */
-import { present } from "../../base/assert.js";
-import { type ClusterModel, sharedLocation } from "../../cluster/model/clusters.js";
-import type { ControlPlaneModel } from "../../cluster/model/control-plane.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { clusterNames, type Topology } from "../../topology/topology.js";
+import { present } from "../../base/assert.ts";
+import { type ClusterModel, sharedLocation } from "../../cluster/model/clusters.ts";
+import type { ControlPlaneModel } from "../../cluster/model/control-plane.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { clusterNames, type Topology } from "../../topology/topology.ts";
 
 export function clusterModels(models: readonly Model[]): ClusterModel[] {
   return models.map((model, index) => {

@@ -1,10 +1,10 @@
 /** Decides how the proxy of each mesh retries requests and ejects pods. */
-import { MILLISECOND, type Micros, parseCompactDuration, SECOND } from "../../base/units/time.js";
-import type { MeshDestinationModel } from "../../cluster/model/mesh.js";
-import { SILENCE_US } from "../../cluster/network/rules/outcome.js";
-import type { MeshRetries, MeshRule, TrafficPolicy } from "../../kube/api/meshes.js";
-import type { Service, ServicePort } from "../../kube/api/services.js";
-import { isMetricsPort } from "../../kube/rules/service-clients.js";
+import { MILLISECOND, type Micros, parseCompactDuration, SECOND } from "../../base/units/time.ts";
+import type { MeshDestinationModel } from "../../cluster/model/mesh.ts";
+import { SILENCE_US } from "../../cluster/network/rules/outcome.ts";
+import type { MeshRetries, MeshRule, TrafficPolicy } from "../../kube/api/meshes.ts";
+import type { Service, ServicePort } from "../../kube/api/services.ts";
+import { isMetricsPort } from "../../kube/rules/service-clients.ts";
 
 export type Protocol = "http" | "http2" | "grpc" | "tcp";
 

@@ -1,21 +1,21 @@
 /** Adds the proxies of service meshes to a scenario's pods, and states what it assumes about them. */
-import { listText } from "../../base/words.js";
-import { ISTIO_INJECT } from "../../kube/api/meshes.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { isSidecar, type PodSpec } from "../../kube/api/pods.js";
-import { hasDaprSidecar } from "../../kube/read/dapr-sidecar.js";
+import { listText } from "../../base/words.ts";
+import { ISTIO_INJECT } from "../../kube/api/meshes.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { isSidecar, type PodSpec } from "../../kube/api/pods.ts";
+import { hasDaprSidecar } from "../../kube/read/dapr-sidecar.ts";
 import {
   meshIn,
   nativeChoice,
   newlyInjected,
   observedNativeSidecars,
   withMeshProxies,
-} from "../../kube/read/mesh-proxies.js";
-import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
-import { isWorkload } from "../../kube/rules/workload-kinds.js";
-import { addAssumption, KEY } from "../assumptions.js";
-import { addProblem } from "../shape.js";
-import type { ObjectContext } from "./objects.js";
+} from "../../kube/read/mesh-proxies.ts";
+import { controllerOf } from "../../kube/rules/snapshot/controllers.ts";
+import { isWorkload } from "../../kube/rules/workload-kinds.ts";
+import { addAssumption, KEY } from "../assumptions.ts";
+import { addProblem } from "../shape.ts";
+import type { ObjectContext } from "./objects.ts";
 
 /** `cluster` also has the Nodes. */
 export function injectProxies(

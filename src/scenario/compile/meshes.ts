@@ -1,24 +1,24 @@
 /** Decides which clients are in a service mesh, and compiles the routes of their proxies. */
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import type { Micros } from "../../base/units/time.js";
-import { listText } from "../../base/words.js";
-import type { MeshModel, MeshRouteModel } from "../../cluster/model/mesh.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { TrafficModel } from "../../cluster/model/network.js";
-import { isMeshObject, type MeshName } from "../../kube/api/meshes.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { RouteObject } from "../../kube/api/routes.js";
-import { compileMatchLabels } from "../../kube/api/selectors.js";
-import type { Service } from "../../kube/api/services.js";
-import { meshIn } from "../../kube/read/mesh-proxies.js";
-import { routesOf } from "../../kube/rules/exposure.js";
-import { type IstioRoute, IstioRoutes, type RouteGap } from "../../kube/rules/mesh-routes.js";
-import { ownersOf, PodIndex } from "../../kube/rules/pod-index.js";
-import { type ServiceClients, serviceClients } from "../../kube/rules/service-clients.js";
-import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { addAssumption, KEY } from "../assumptions.js";
-import { istioPolicy, linkerdPolicy, protocolOf } from "./mesh-policies.js";
-import type { ObjectContext } from "./objects.js";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import type { Micros } from "../../base/units/time.ts";
+import { listText } from "../../base/words.ts";
+import type { MeshModel, MeshRouteModel } from "../../cluster/model/mesh.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { TrafficModel } from "../../cluster/model/network.ts";
+import { isMeshObject, type MeshName } from "../../kube/api/meshes.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { RouteObject } from "../../kube/api/routes.ts";
+import { compileMatchLabels } from "../../kube/api/selectors.ts";
+import type { Service } from "../../kube/api/services.ts";
+import { meshIn } from "../../kube/read/mesh-proxies.ts";
+import { routesOf } from "../../kube/rules/exposure.ts";
+import { type IstioRoute, IstioRoutes, type RouteGap } from "../../kube/rules/mesh-routes.ts";
+import { ownersOf, PodIndex } from "../../kube/rules/pod-index.ts";
+import { type ServiceClients, serviceClients } from "../../kube/rules/service-clients.ts";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { addAssumption, KEY } from "../assumptions.ts";
+import { istioPolicy, linkerdPolicy, protocolOf } from "./mesh-policies.ts";
+import type { ObjectContext } from "./objects.ts";
 
 type Requests = Pick<Model, "objects" | "traffic" | "load"> & {
   readonly calls: NonNullable<Model["discovery"]>["calls"];

@@ -8,19 +8,19 @@
  * pod of `web` in `dr` (assessment/doubts). That gives a WARN if an objective needs those pods.
  */
 
-import { present } from "../../base/assert.js";
-import type { WarningKind } from "../../base/warnings.js";
-import { listText, nameText } from "../../base/words.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { enforcedLevels } from "../../kube/rules/admission.js";
-import { isManagedByOperator } from "../../kube/rules/operator-managed.js";
-import { routedServices } from "../../kube/rules/routed-services.js";
-import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { idOf, type NeededObject, ProvidedObjects } from "../evidence/needed-objects.js";
-import { refusedObjects } from "../evidence/refused-objects.js";
-import { addProblem, type Place } from "../shape.js";
-import type { CompiledCluster } from "./cluster.js";
+import { present } from "../../base/assert.ts";
+import type { WarningKind } from "../../base/warnings.ts";
+import { listText, nameText } from "../../base/words.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { enforcedLevels } from "../../kube/rules/admission.ts";
+import { isManagedByOperator } from "../../kube/rules/operator-managed.ts";
+import { routedServices } from "../../kube/rules/routed-services.ts";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { idOf, type NeededObject, ProvidedObjects } from "../evidence/needed-objects.ts";
+import { refusedObjects } from "../evidence/refused-objects.ts";
+import { addProblem, type Place } from "../shape.ts";
+import type { CompiledCluster } from "./cluster.ts";
 
 /** What a workload or a Service lacks in one cluster. `missing` is "" if it lacks nothing. */
 interface Lack {

@@ -1,9 +1,9 @@
 /** How old the Karpenter nodes of a snapshot are at the start of a run, which decides when they expire. */
-import type { Micros } from "../../base/units/time.js";
-import { timeUs } from "../../cluster/autoscaling/rules/karpenter/from-objects.js";
-import { LABEL_NODE_POOL } from "../../kube/api/karpenter.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { Topology } from "../../topology/topology.js";
+import type { Micros } from "../../base/units/time.ts";
+import { timeUs } from "../../cluster/autoscaling/rules/karpenter/from-objects.ts";
+import { LABEL_NODE_POOL } from "../../kube/api/karpenter.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { Topology } from "../../topology/topology.ts";
 
 /** Without `startsAt`, the run starts at the latest time that a Node or a pod shows, since a snapshot has no date. */
 export function nodeAgesUs(

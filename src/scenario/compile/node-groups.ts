@@ -1,18 +1,18 @@
 /** Finds the node groups that the scenario does not spell out as pools, and gives them to its node autoscaler. */
-import type { KarpenterModel, NodeGroupModel } from "../../cluster/autoscaling/rules/model.js";
-import type { WorkloadSize } from "../../cluster/model/manual-actions.js";
-import type { ArrivalModel } from "../../cluster/model/workload.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { clusterOfCentre, type Topology, type TopologyNode } from "../../topology/topology.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { withAutopilotMachines } from "./autopilot.js";
-import { poolsOf } from "./autoscaling.js";
-import { karpenterModel, nodePoolSources, withListedPools } from "./karpenter.js";
-import { loadPrices } from "./machines.js";
-import { sourcesOfGroups } from "./node-sources.js";
-import type { ObjectContext } from "./objects.js";
-import { podDemandsOf } from "./pod-demands.js";
-import { withSpareNodes } from "./spare-nodes.js";
+import type { KarpenterModel, NodeGroupModel } from "../../cluster/autoscaling/rules/model.ts";
+import type { WorkloadSize } from "../../cluster/model/manual-actions.ts";
+import type { ArrivalModel } from "../../cluster/model/workload.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { clusterOfCentre, type Topology, type TopologyNode } from "../../topology/topology.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { withAutopilotMachines } from "./autopilot.ts";
+import { poolsOf } from "./autoscaling.ts";
+import { karpenterModel, nodePoolSources, withListedPools } from "./karpenter.ts";
+import { loadPrices } from "./machines.ts";
+import { sourcesOfGroups } from "./node-sources.ts";
+import type { ObjectContext } from "./objects.ts";
+import { podDemandsOf } from "./pod-demands.ts";
+import { withSpareNodes } from "./spare-nodes.ts";
 
 export interface CompiledNodeGroups {
   readonly topology: Topology;

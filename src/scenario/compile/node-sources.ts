@@ -1,26 +1,26 @@
 /** Finds the nodes, zones and machines of a NodePool, or of a node group that `autoscaling.nodes.groups` names. */
-import { describedZones } from "../../cluster/autoscaling/rules/cluster-autoscaler/zones.js";
-import { amountsOf } from "../../cluster/autoscaling/rules/karpenter/amounts.js";
-import { intersects, labelRequirements } from "../../cluster/autoscaling/rules/karpenter/requirements.js";
-import { poolRequirementsOf } from "../../cluster/autoscaling/rules/karpenter/templates.js";
-import { LABEL_NODE_POOL, type NodePool } from "../../kube/api/karpenter.js";
-import { nodeGroupOf, permanentTaints } from "../../kube/api/nodes.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { Taint } from "../../kube/api/tolerations.js";
-import { machineLabels } from "../../kube/api/well-known.js";
-import { machineType, machineTypes } from "../../kube/machines/catalogue.js";
-import { cloudOf } from "../../kube/machines/karpenter-labels.js";
-import type { PriceList } from "../../kube/machines/prices.js";
-import type { ProviderName } from "../../kube/providers/table.js";
-import type { Topology, TopologyNode } from "../../topology/topology.js";
-import { addProblem, addUnknown, placeBelow } from "../shape.js";
-import type { NodesInput } from "./autoscaling.js";
-import { type Machine, machinesOfNodePool, machinesOfNodes } from "./launchable-machines.js";
-import { withMachineType } from "./machines.js";
-import type { ObjectContext } from "./objects.js";
-import type { PodDemands } from "./pod-demands.js";
-import { type NodeSource, placeLabelsOf } from "./spare-nodes.js";
-import { poolSpec } from "./topology.js";
+import { describedZones } from "../../cluster/autoscaling/rules/cluster-autoscaler/zones.ts";
+import { amountsOf } from "../../cluster/autoscaling/rules/karpenter/amounts.ts";
+import { intersects, labelRequirements } from "../../cluster/autoscaling/rules/karpenter/requirements.ts";
+import { poolRequirementsOf } from "../../cluster/autoscaling/rules/karpenter/templates.ts";
+import { LABEL_NODE_POOL, type NodePool } from "../../kube/api/karpenter.ts";
+import { nodeGroupOf, permanentTaints } from "../../kube/api/nodes.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { Taint } from "../../kube/api/tolerations.ts";
+import { machineLabels } from "../../kube/api/well-known.ts";
+import { machineType, machineTypes } from "../../kube/machines/catalogue.ts";
+import { cloudOf } from "../../kube/machines/karpenter-labels.ts";
+import type { PriceList } from "../../kube/machines/prices.ts";
+import type { ProviderName } from "../../kube/providers/table.ts";
+import type { Topology, TopologyNode } from "../../topology/topology.ts";
+import { addProblem, addUnknown, placeBelow } from "../shape.ts";
+import type { NodesInput } from "./autoscaling.ts";
+import { type Machine, machinesOfNodePool, machinesOfNodes } from "./launchable-machines.ts";
+import { withMachineType } from "./machines.ts";
+import type { ObjectContext } from "./objects.ts";
+import type { PodDemands } from "./pod-demands.ts";
+import { type NodeSource, placeLabelsOf } from "./spare-nodes.ts";
+import { poolSpec } from "./topology.ts";
 
 export interface SourceFacts {
   readonly topology: Topology;

@@ -1,18 +1,18 @@
 /** Resolves the centres, sites, clusters and failures that objectives name in `under`. */
-import { FAILURE_CLASSES, type FailureSelector, selects } from "../../base/failures/failure-selectors.js";
-import { closestOf } from "../../base/spelling.js";
-import { termFor } from "../../base/topology-terms.js";
-import { hostsOf } from "../../cluster/entry-points/rules/model.js";
-import type { Model } from "../../cluster/model/model.js";
-import { Problems } from "../../kube/read/problems.js";
-import { clusterNames } from "../../topology/topology.js";
-import { classifyFailure } from "../failure-classes.js";
-import { compileObjectives, type Objective, selectorsOf } from "../objectives.js";
-import type { ScenarioFile } from "../scenario.js";
-import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
-import { currentSpellings } from "../spellings.js";
-import { withStoreName } from "./checks.js";
-import { compileFailures } from "./failures.js";
+import { FAILURE_CLASSES, type FailureSelector, selects } from "../../base/failures/failure-selectors.ts";
+import { closestOf } from "../../base/spelling.ts";
+import { termFor } from "../../base/topology-terms.ts";
+import { hostsOf } from "../../cluster/entry-points/rules/model.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { clusterNames } from "../../topology/topology.ts";
+import { classifyFailure } from "../failure-classes.ts";
+import { compileObjectives, type Objective, selectorsOf } from "../objectives.ts";
+import type { ScenarioFile } from "../scenario.ts";
+import { addProblem, addUnknown, type Place, placeBelow } from "../shape.ts";
+import { currentSpellings } from "../spellings.ts";
+import { withStoreName } from "./checks.ts";
+import { compileFailures } from "./failures.ts";
 
 /** Compiles the objectives, and reports the names in `under` that the scenario does not have. */
 export function resolveObjectives(

@@ -3,57 +3,57 @@
  * arrive during the run.
  */
 
-import type { ObjectLines } from "../../base/metrics/settings.js";
-import { namePattern } from "../../base/name-pattern.js";
-import { type Micros, parseDuration } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
-import { listText } from "../../base/words.js";
-import type { ArrivalClass, ArrivalModel } from "../../cluster/model/workload.js";
-import type { Node } from "../../kube/api/nodes.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { PodTemplate } from "../../kube/api/pods.js";
-import { ANNOTATION_OPERATOR } from "../../kube/api/well-known.js";
-import type { Job } from "../../kube/api/workloads.js";
-import type { Field } from "../../kube/read/field.js";
-import { expandPaths, type FileSource } from "../../kube/read/files.js";
-import { readDocuments } from "../../kube/read/json-documents.js";
-import { readManifests } from "../../kube/read/manifests.js";
-import { withMeshProxies } from "../../kube/read/mesh-proxies.js";
-import { OPERATORS, operatorId } from "../../kube/read/operators/registry.js";
-import { PodConfiguration } from "../../kube/read/pod-configuration.js";
-import { Problems } from "../../kube/read/problems.js";
-import { addSettingLines } from "../../kube/read/setting-lines.js";
-import { describeMissing, missingStorage } from "../../kube/read/storage.js";
-import { listingOf, UNLISTED } from "../../kube/read/unlisted-files.js";
-import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
-import { readManifestYaml } from "../../kube/read/yaml-reader.js";
+import type { ObjectLines } from "../../base/metrics/settings.ts";
+import { namePattern } from "../../base/name-pattern.ts";
+import { type Micros, parseDuration } from "../../base/units/time.ts";
+import type { Variate } from "../../base/units/variate.ts";
+import { listText } from "../../base/words.ts";
+import type { ArrivalClass, ArrivalModel } from "../../cluster/model/workload.ts";
+import type { Node } from "../../kube/api/nodes.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { PodTemplate } from "../../kube/api/pods.ts";
+import { ANNOTATION_OPERATOR } from "../../kube/api/well-known.ts";
+import type { Job } from "../../kube/api/workloads.ts";
+import type { Field } from "../../kube/read/field.ts";
+import { expandPaths, type FileSource } from "../../kube/read/files.ts";
+import { readDocuments } from "../../kube/read/json-documents.ts";
+import { readManifests } from "../../kube/read/manifests.ts";
+import { withMeshProxies } from "../../kube/read/mesh-proxies.ts";
+import { OPERATORS, operatorId } from "../../kube/read/operators/registry.ts";
+import { PodConfiguration } from "../../kube/read/pod-configuration.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { addSettingLines } from "../../kube/read/setting-lines.ts";
+import { describeMissing, missingStorage } from "../../kube/read/storage.ts";
+import { listingOf, UNLISTED } from "../../kube/read/unlisted-files.ts";
+import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.ts";
+import { readManifestYaml } from "../../kube/read/yaml-reader.ts";
 import {
   type AdmissionOptions,
   admitObjects,
   DEFAULT_ADMISSION,
   withinQuotas,
-} from "../../kube/rules/admission.js";
-import { completeSnapshot } from "../../kube/rules/snapshot/complete.js";
-import { withPodAdditions, workloadsWithAdditions } from "../../kube/rules/snapshot/pod-additions.js";
-import { withPresentState } from "../../kube/rules/snapshot/present-state.js";
-import { storageAssumptions } from "../../kube/rules/storage-assumptions.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { addAssumption, DECIDING, KEY } from "../assumptions.js";
-import type { Calibration } from "../busy/calibration.js";
-import { isBackupResource } from "../evidence/cloudnativepg-copies.js";
-import type { Facts } from "../evidence/facts.js";
-import { isEvidence, type RawManifest } from "../evidence/manifests.js";
-import { checkStoreReferences } from "../evidence/store-references.js";
-import { pathBeside, relativePath, shownPath } from "../paths.js";
-import { checkReleaseNames, type ManifestsEntry, renderedDocuments } from "../rendered-sources.js";
-import { type DistributionSpec, durationUs, ratePerSecond, variateUs } from "../scalars.js";
-import type { AdmissionPlugin } from "../schema/control-plane.js";
-import type { ArrivalInput } from "../schema/workload.js";
-import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
-import { policyIn, type WrittenPolicy } from "./descheduler-policy.js";
-import { injectProxies } from "./mesh-proxies.js";
-import { presentStateAssumptions } from "./present-state.js";
-import { checkRunTimes, runTimeOf } from "./run-times.js";
+} from "../../kube/rules/admission.ts";
+import { completeSnapshot } from "../../kube/rules/snapshot/complete.ts";
+import { withPodAdditions, workloadsWithAdditions } from "../../kube/rules/snapshot/pod-additions.ts";
+import { withPresentState } from "../../kube/rules/snapshot/present-state.ts";
+import { storageAssumptions } from "../../kube/rules/storage-assumptions.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { addAssumption, DECIDING, KEY } from "../assumptions.ts";
+import type { Calibration } from "../busy/calibration.ts";
+import { isBackupResource } from "../evidence/cloudnativepg-copies.ts";
+import type { Facts } from "../evidence/facts.ts";
+import { isEvidence, type RawManifest } from "../evidence/manifests.ts";
+import { checkStoreReferences } from "../evidence/store-references.ts";
+import { pathBeside, relativePath, shownPath } from "../paths.ts";
+import { checkReleaseNames, type ManifestsEntry, renderedDocuments } from "../rendered-sources.ts";
+import { type DistributionSpec, durationUs, ratePerSecond, variateUs } from "../scalars.ts";
+import type { AdmissionPlugin } from "../schema/control-plane.ts";
+import type { ArrivalInput } from "../schema/workload.ts";
+import { addProblem, addUnknown, type Place, placeBelow } from "../shape.ts";
+import { policyIn, type WrittenPolicy } from "./descheduler-policy.ts";
+import { injectProxies } from "./mesh-proxies.ts";
+import { presentStateAssumptions } from "./present-state.ts";
+import { checkRunTimes, runTimeOf } from "./run-times.ts";
 
 /**
  * What is needed to read a scenario's objects and report errors. `place` is the location of `spec` in the

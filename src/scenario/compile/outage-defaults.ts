@@ -9,22 +9,22 @@
  * none, even if it sets the default value, because the user has then chosen it.
  */
 
-import type { Assumption } from "../../base/assumption.js";
-import { hasTrait } from "../../base/failures/failure-kinds.js";
-import { qualifiedName } from "../../base/metrics/subject.js";
-import { termFor } from "../../base/topology-terms.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { listText } from "../../base/words.js";
-import { storeRulesOf } from "../../cluster/applications/rules/places.js";
-import { assumedCopyUs } from "../../cluster/applications/rules/step-times.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import type { Model } from "../../cluster/model/model.js";
-import { usesEntryFailover } from "../../cluster/model/network.js";
-import { TAINT_UNREACHABLE } from "../../kube/api/well-known.js";
-import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { hasRoute } from "../../topology/routing.js";
-import { meanFailoverUs } from "../applications/describe.js";
+import type { Assumption } from "../../base/assumption.ts";
+import { hasTrait } from "../../base/failures/failure-kinds.ts";
+import { qualifiedName } from "../../base/metrics/subject.ts";
+import { termFor } from "../../base/topology-terms.ts";
+import { durationText } from "../../base/units/duration-text.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { listText } from "../../base/words.ts";
+import { storeRulesOf } from "../../cluster/applications/rules/places.ts";
+import { assumedCopyUs } from "../../cluster/applications/rules/step-times.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { usesEntryFailover } from "../../cluster/model/network.ts";
+import { TAINT_UNREACHABLE } from "../../kube/api/well-known.ts";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { hasRoute } from "../../topology/routing.ts";
+import { meanFailoverUs } from "../applications/describe.ts";
 import {
   API_SERVER_DEFAULTS,
   APPLICATION_DEFAULTS,
@@ -32,11 +32,11 @@ import {
   ENTRY_POINT_DEFAULTS,
   NETWORK_DEFAULTS,
   ROUTING_DEFAULTS,
-} from "../defaults.js";
-import { durationUs, fullReference } from "../scalars.js";
-import type { ScenarioFile } from "../scenario.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { isDamagedIn } from "./data-damage.js";
+} from "../defaults.ts";
+import { durationUs, fullReference } from "../scalars.ts";
+import type { ScenarioFile } from "../scenario.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { isDamagedIn } from "./data-damage.ts";
 
 /** All of them can be changed in the scenario's file, which is added last. */
 type Default = Required<Pick<Assumption, "text" | "field" | "condition">>;

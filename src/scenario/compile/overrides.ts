@@ -2,11 +2,11 @@
  * Applies `workload.overrides`. They change the objects after operators, admission and sidecar injection have acted,
  * so they also reach a workload or a container that no manifest contains.
  */
-import { parseQuantity } from "../../base/units/quantity.js";
-import type { TrafficModel } from "../../cluster/model/network.js";
-import type { Container } from "../../kube/api/containers.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { PodSpec } from "../../kube/api/pods.js";
+import { parseQuantity } from "../../base/units/quantity.ts";
+import type { TrafficModel } from "../../cluster/model/network.ts";
+import type { Container } from "../../kube/api/containers.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
 import {
   isScalable,
   isWorkload,
@@ -16,15 +16,15 @@ import {
   withPodSpec,
   withSize,
   workloadSize,
-} from "../../kube/rules/workload-kinds.js";
-import type { Topology } from "../../topology/topology.js";
-import type { FoundApplication } from "../applications/detect.js";
-import type { FoundApplications } from "../applications/find.js";
-import { fullReference } from "../scalars.js";
-import type { OverrideInput } from "../schema/workload.js";
-import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
-import type { ObjectContext, ScenarioObjects } from "./objects.js";
-import { spreadOver } from "./zone-spread.js";
+} from "../../kube/rules/workload-kinds.ts";
+import type { Topology } from "../../topology/topology.ts";
+import type { FoundApplication } from "../applications/detect.ts";
+import type { FoundApplications } from "../applications/find.ts";
+import { fullReference } from "../scalars.ts";
+import type { OverrideInput } from "../schema/workload.ts";
+import { addProblem, addUnknown, type Place, placeBelow } from "../shape.ts";
+import type { ObjectContext, ScenarioObjects } from "./objects.ts";
+import { spreadOver } from "./zone-spread.ts";
 
 type Resources = Container["resources"];
 

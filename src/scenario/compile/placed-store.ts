@@ -1,15 +1,15 @@
 /** Compiles the replicas and the rule of a store outside the cluster. */
 
-import type { Micros } from "../../base/units/time.js";
-import type { ReplicationModel } from "../../cluster/applications/rules/model.js";
-import type { PlacedStoreModel } from "../../cluster/applications/rules/places.js";
-import { mean, scaled } from "../../engine/variates.js";
-import type { Problems } from "../../kube/read/problems.js";
-import type { Topology } from "../../topology/topology.js";
-import { APPLICATION_DEFAULTS } from "../defaults.js";
-import { durationUs, variateUs } from "../scalars.js";
-import type { PlacedStoreInput } from "../schema/placed-store.js";
-import { addProblem, addUnknown, type Place } from "../shape.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { ReplicationModel } from "../../cluster/applications/rules/model.ts";
+import type { PlacedStoreModel } from "../../cluster/applications/rules/places.ts";
+import { mean, scaled } from "../../engine/variates.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import type { Topology } from "../../topology/topology.ts";
+import { APPLICATION_DEFAULTS } from "../defaults.ts";
+import { durationUs, variateUs } from "../scalars.ts";
+import type { PlacedStoreInput } from "../schema/placed-store.ts";
+import { addProblem, addUnknown, type Place } from "../shape.ts";
 
 /** Providers publish only the whole time of a failover. A partition that is shorter than this part causes none. */
 const DETECTION_FRACTION = 0.1;

@@ -1,11 +1,11 @@
 /** Compiles `workload.placement`, which names the nodes on which the first pods of a workload start. */
-import type { Model } from "../../cluster/model/model.js";
-import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { Topology } from "../../topology/topology.js";
-import { fullReference } from "../scalars.js";
-import type { WorkloadInput } from "../schema/workload.js";
-import { addProblem, addUnknown, placeBelow } from "../shape.js";
-import type { ObjectContext, ScenarioObjects } from "./objects.js";
+import type { Model } from "../../cluster/model/model.ts";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { Topology } from "../../topology/topology.ts";
+import { fullReference } from "../scalars.ts";
+import type { WorkloadInput } from "../schema/workload.ts";
+import { addProblem, addUnknown, placeBelow } from "../shape.ts";
+import type { ObjectContext, ScenarioObjects } from "./objects.ts";
 
 export function compilePlacement(
   input: NonNullable<WorkloadInput["placement"]>,

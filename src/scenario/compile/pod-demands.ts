@@ -1,21 +1,21 @@
 /** The pods for which a node autoscaler may have to launch nodes in a run. */
-import { podRequirementsOf } from "../../cluster/autoscaling/rules/karpenter/pods.js";
-import type { WorkloadSize } from "../../cluster/model/manual-actions.js";
-import type { ArrivalModel } from "../../cluster/model/workload.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { PodSpec } from "../../kube/api/pods.js";
-import { LABEL_HOSTNAME } from "../../kube/api/well-known.js";
-import { topLevelObjects } from "../../kube/rules/snapshot/workloads.js";
+import { podRequirementsOf } from "../../cluster/autoscaling/rules/karpenter/pods.ts";
+import type { WorkloadSize } from "../../cluster/model/manual-actions.ts";
+import type { ArrivalModel } from "../../cluster/model/workload.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
+import { LABEL_HOSTNAME } from "../../kube/api/well-known.ts";
+import { topLevelObjects } from "../../kube/rules/snapshot/workloads.ts";
 import {
   isWorkload,
   podSpecOf,
   scaleTargetOf,
   subjectOf,
   workloadSize,
-} from "../../kube/rules/workload-kinds.js";
-import { hostPortsOf } from "../../policies/framework/shape.js";
-import { fullReference } from "../scalars.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
+} from "../../kube/rules/workload-kinds.ts";
+import { hostPortsOf } from "../../policies/framework/shape.ts";
+import { fullReference } from "../scalars.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
 
 export interface TemplateDemand {
   readonly spec: PodSpec;

@@ -3,27 +3,27 @@
  * scheduler configuration, a file or the plugin registry.
  */
 
-import { closestOf } from "../../base/spelling.js";
-import type { PolicyModel } from "../../cluster/model/model.js";
-import { isKueueKind } from "../../kube/api/kueue.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { KubernetesVersion } from "../../kube/api/version.js";
-import type { FileSource } from "../../kube/read/files.js";
-import { loadManifests } from "../../kube/read/manifests.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { readYaml } from "../../kube/read/yaml-reader.js";
-import type { ProfileSpec } from "../../policies/framework/profile-spec.js";
-import { UNMODELLED_PLUGINS, withPolicy, withUserPolicy } from "../../policies/profiles.js";
-import { pathBeside } from "../paths.js";
-import { pluginArgs } from "../plugin-args.js";
-import { missingFilters } from "../plugin-points.js";
+import { closestOf } from "../../base/spelling.ts";
+import type { PolicyModel } from "../../cluster/model/model.ts";
+import { isKueueKind } from "../../kube/api/kueue.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { KubernetesVersion } from "../../kube/api/version.ts";
+import type { FileSource } from "../../kube/read/files.ts";
+import { loadManifests } from "../../kube/read/manifests.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { readYaml } from "../../kube/read/yaml-reader.ts";
+import type { ProfileSpec } from "../../policies/framework/profile-spec.ts";
+import { UNMODELLED_PLUGINS, withPolicy, withUserPolicy } from "../../policies/profiles.ts";
+import { pathBeside } from "../paths.ts";
+import { pluginArgs } from "../plugin-args.ts";
+import { missingFilters } from "../plugin-points.ts";
 import {
   readSchedulerConfiguration,
   type SchedulerConfiguration,
   schedulerSettings,
-} from "../scheduler-configuration.js";
-import type { PolicyInput } from "../schema/scenario.js";
-import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
+} from "../scheduler-configuration.ts";
+import type { PolicyInput } from "../schema/scenario.ts";
+import { addProblem, addUnknown, type Place, placeBelow } from "../shape.ts";
 
 /** The name of the policy that uses the cluster's scheduler configuration. */
 export const DEFAULT_POLICY = "default";

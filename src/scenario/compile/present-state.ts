@@ -1,12 +1,12 @@
 /** States what a run assumes about the pods and nodes that are broken in a snapshot. */
-import { counted } from "../../base/text-table.js";
-import { listText, nameText } from "../../base/words.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { faultText, TERMINATING } from "../../kube/api/pod-faults.js";
-import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
-import { pressuresOf } from "../../kube/rules/snapshot/present-state.js";
-import { topControllers } from "../../kube/rules/snapshot/workloads.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
+import { counted } from "../../base/text-table.ts";
+import { listText, nameText } from "../../base/words.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { faultText, TERMINATING } from "../../kube/api/pod-faults.ts";
+import { controllerOf } from "../../kube/rules/snapshot/controllers.ts";
+import { pressuresOf } from "../../kube/rules/snapshot/present-state.ts";
+import { topControllers } from "../../kube/rules/snapshot/workloads.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
 
 /** `objects` are the result of `withPresentState`. */
 export function presentStateAssumptions(objects: readonly KubernetesObject[]): string[] {

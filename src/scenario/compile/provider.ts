@@ -1,16 +1,16 @@
 /** What `spec.provider` adds to a scenario: spare nodes for upgrades, the settings of its pools, and its timers as assumptions. */
 
-import { listText } from "../../base/words.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import type { ActorModel } from "../../cluster/model/manual-actions.js";
-import type { Model } from "../../cluster/model/model.js";
-import { repairAssumptions, upgradeAssumptions } from "../../kube/providers/assumptions.js";
-import { poolFinder, takesSettings } from "../../kube/providers/pools.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { addAssumption } from "../assumptions.js";
-import { durationUs } from "../scalars.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { addProblem, type Place } from "../shape.js";
+import { listText } from "../../base/words.ts";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import type { ActorModel } from "../../cluster/model/manual-actions.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { repairAssumptions, upgradeAssumptions } from "../../kube/providers/assumptions.ts";
+import { poolFinder, takesSettings } from "../../kube/providers/pools.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { addAssumption } from "../assumptions.ts";
+import { durationUs } from "../scalars.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { addProblem, type Place } from "../shape.ts";
 
 export function compileProviderOutage({
   providerOutage: outage,

@@ -1,14 +1,14 @@
 /** Tells the user where a scenario combines settings of the request path in a way that the simulation simplifies. */
 
-import { withNamespace } from "../../base/metrics/subject.js";
-import type { WarningKind } from "../../base/warnings.js";
-import type { Service } from "../../kube/api/services.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { addAssumption } from "../assumptions.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { addProblem, type Place } from "../shape.js";
-import type { ServiceUsers } from "../traffic.js";
-import type { ScenarioObjects } from "./objects.js";
+import { withNamespace } from "../../base/metrics/subject.ts";
+import type { WarningKind } from "../../base/warnings.ts";
+import type { Service } from "../../kube/api/services.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { addAssumption } from "../assumptions.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { addProblem, type Place } from "../shape.ts";
+import type { ServiceUsers } from "../traffic.ts";
+import type { ScenarioObjects } from "./objects.ts";
 
 type Path = (string | number)[];
 

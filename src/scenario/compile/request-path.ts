@@ -3,22 +3,22 @@
  * points.
  */
 
-import { addressingOf } from "../../cluster/container-network/rules/cni/addresses.js";
-import type { EntryPointModel } from "../../cluster/entry-points/rules/model.js";
-import type { NetworkModel, TrafficModel } from "../../cluster/model/network.js";
-import type { Topology } from "../../topology/topology.js";
-import { compileAddresses } from "../addresses.js";
-import { noteMissingCloudLoadBalancer } from "../cloud-load-balancer.js";
-import { compileContainer } from "../container-network.js";
-import { withLease } from "../evidence/leases.js";
-import { announcedAddresses } from "../evidence/service-addresses.js";
-import { withManifestTimers } from "../evidence/timers.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { addProblem, placeBelow } from "../shape.js";
-import { compileStandby } from "../standby.js";
-import { compileSubnets } from "../subnets.js";
-import { compileEntryPoints } from "./entry-points.js";
-import type { ObjectContext, WrittenObjects } from "./objects.js";
+import { addressingOf } from "../../cluster/container-network/rules/cni/addresses.ts";
+import type { EntryPointModel } from "../../cluster/entry-points/rules/model.ts";
+import type { NetworkModel, TrafficModel } from "../../cluster/model/network.ts";
+import type { Topology } from "../../topology/topology.ts";
+import { compileAddresses } from "../addresses.ts";
+import { noteMissingCloudLoadBalancer } from "../cloud-load-balancer.ts";
+import { compileContainer } from "../container-network.ts";
+import { withLease } from "../evidence/leases.ts";
+import { announcedAddresses } from "../evidence/service-addresses.ts";
+import { withManifestTimers } from "../evidence/timers.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { addProblem, placeBelow } from "../shape.ts";
+import { compileStandby } from "../standby.ts";
+import { compileSubnets } from "../subnets.ts";
+import { compileEntryPoints } from "./entry-points.ts";
+import type { ObjectContext, WrittenObjects } from "./objects.ts";
 
 /**
  * Compiles the network settings that requests pass through. Settings that the scenario does not configure are

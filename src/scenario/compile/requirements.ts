@@ -1,14 +1,14 @@
 /** Compiles `spec.requirements`, and reports the places in it that the scenario does not have. */
-import type { FailureSelector } from "../../base/failures/failure-selectors.js";
-import { termFor } from "../../base/topology-terms.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { RequirementsModel } from "../../cluster/model/requirements.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { clusterNames } from "../../topology/topology.js";
-import { fractionOf } from "../scalars.js";
-import type { RequirementsInput } from "../schema/requirements.js";
-import { addUnknown, type Place, placeBelow } from "../shape.js";
-import { checkPlace } from "./objective-failures.js";
+import type { FailureSelector } from "../../base/failures/failure-selectors.ts";
+import { termFor } from "../../base/topology-terms.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { RequirementsModel } from "../../cluster/model/requirements.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { clusterNames } from "../../topology/topology.ts";
+import { fractionOf } from "../scalars.ts";
+import type { RequirementsInput } from "../schema/requirements.ts";
+import { addUnknown, type Place, placeBelow } from "../shape.ts";
+import { checkPlace } from "./objective-failures.ts";
 
 export function compileRequirements(input: RequirementsInput): RequirementsModel {
   const {

@@ -1,12 +1,12 @@
 /** Compiles `spec.topology.routing`. */
-import { durationText } from "../../base/units/duration-text.js";
-import type { Problems } from "../../kube/read/problems.js";
-import type { Liveness, Routing } from "../../topology/routing.js";
-import { addAssumption, KEY } from "../assumptions.js";
-import { ROUTING_DEFAULTS } from "../defaults.js";
-import { durationUs, variateUs } from "../scalars.js";
-import type { RoutingInput } from "../schema/routing.js";
-import { addProblem, type Place } from "../shape.js";
+import { durationText } from "../../base/units/duration-text.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import type { Liveness, Routing } from "../../topology/routing.ts";
+import { addAssumption, KEY } from "../assumptions.ts";
+import { ROUTING_DEFAULTS } from "../defaults.ts";
+import { durationUs, variateUs } from "../scalars.ts";
+import type { RoutingInput } from "../schema/routing.ts";
+import { addProblem, type Place } from "../shape.ts";
 
 const PATH = ["topology", "routing"] as const;
 

@@ -3,14 +3,14 @@
  * without the annotation holds its resources until the end of the run.
  */
 
-import { parseDuration } from "../../base/units/time.js";
-import { LABEL_QUEUE_NAME } from "../../kube/api/kueue.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { isTerminal } from "../../kube/api/pods.js";
-import { DURATION_ANNOTATION } from "../../kube/api/well-known.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { isWorkload, managedBy } from "../../kube/rules/workload-kinds.js";
-import { addProblem, type Place } from "../shape.js";
+import { parseDuration } from "../../base/units/time.ts";
+import { LABEL_QUEUE_NAME } from "../../kube/api/kueue.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { isTerminal } from "../../kube/api/pods.ts";
+import { DURATION_ANNOTATION } from "../../kube/api/well-known.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { isWorkload, managedBy } from "../../kube/rules/workload-kinds.ts";
+import { addProblem, type Place } from "../shape.ts";
 
 const NAMED_MAX = 3;
 

@@ -11,21 +11,21 @@
  * (placement/sampling/simulated-repairs.ts).
  */
 
-import { hasTrait } from "../../base/failures/failure-kinds.js";
-import { isStep } from "../../base/step-kinds.js";
-import { placeText, termFor } from "../../base/topology-terms.js";
-import { valueAt } from "../../base/units/plain-data.js";
-import { listText } from "../../base/words.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import type { ActorModel, ActorStep, SiteRepair } from "../../cluster/model/manual-actions.js";
-import type { Model } from "../../cluster/model/model.js";
-import { lostCentresOf } from "../../cluster/model/requirements.js";
-import { keepsQuorumWithout } from "../../cluster/network/rules/locations.js";
-import { managedBy } from "../../kube/rules/workload-kinds.js";
-import { addAssumption, KEY } from "../assumptions.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import type { ObjectContext } from "./objects.js";
+import { hasTrait } from "../../base/failures/failure-kinds.ts";
+import { isStep } from "../../base/step-kinds.ts";
+import { placeText, termFor } from "../../base/topology-terms.ts";
+import { valueAt } from "../../base/units/plain-data.ts";
+import { listText } from "../../base/words.ts";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import type { ActorModel, ActorStep, SiteRepair } from "../../cluster/model/manual-actions.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { lostCentresOf } from "../../cluster/model/requirements.ts";
+import { keepsQuorumWithout } from "../../cluster/network/rules/locations.ts";
+import { managedBy } from "../../kube/rules/workload-kinds.ts";
+import { addAssumption, KEY } from "../assumptions.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import type { ObjectContext } from "./objects.ts";
 
 /** One site of one cluster, which has nodes elsewhere too. */
 interface SiteOfCluster extends Pick<SiteRepair, "site" | "centres" | "cluster"> {

@@ -1,11 +1,11 @@
 /** Refuses a scenario whose runs could not be held in memory, before the first of them starts. */
-import { formatDuration, SECOND } from "../../base/units/time.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { ArrivalModel } from "../../cluster/model/workload.js";
-import { mean } from "../../engine/variates.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { addProblem, type Place } from "../shape.js";
+import { formatDuration, SECOND } from "../../base/units/time.ts";
+import type { FailureModel } from "../../cluster/model/failures.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { ArrivalModel } from "../../cluster/model/workload.ts";
+import { mean } from "../../engine/variates.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { addProblem, type Place } from "../shape.ts";
 
 /** A year at the default interval of 10 s fits. */
 const SERIES_ROWS_MAX = 4_000_000;

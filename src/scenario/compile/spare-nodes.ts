@@ -1,10 +1,10 @@
 /** Turns each machine of a NodePool or node group into one group for each zone, and adds its spare nodes to the topology. */
-import { amountsOf } from "../../cluster/autoscaling/rules/karpenter/amounts.js";
-import { podRequirementsOf } from "../../cluster/autoscaling/rules/karpenter/pods.js";
-import type { NodeGroupModel } from "../../cluster/autoscaling/rules/model.js";
-import type { Labels } from "../../kube/api/metadata.js";
-import { LABEL_INSTANCE_TYPE } from "../../kube/machines/allocatable.js";
-import { capacityTypeOf, type PriceList, priceOf, relativePrice } from "../../kube/machines/prices.js";
+import { amountsOf } from "../../cluster/autoscaling/rules/karpenter/amounts.ts";
+import { podRequirementsOf } from "../../cluster/autoscaling/rules/karpenter/pods.ts";
+import type { NodeGroupModel } from "../../cluster/autoscaling/rules/model.ts";
+import type { Labels } from "../../kube/api/metadata.ts";
+import { LABEL_INSTANCE_TYPE } from "../../kube/machines/allocatable.ts";
+import { capacityTypeOf, type PriceList, priceOf, relativePrice } from "../../kube/machines/prices.ts";
 import {
   type Centre,
   LABEL_HOSTNAME,
@@ -12,9 +12,9 @@ import {
   LABEL_ZONE,
   type Topology,
   type TopologyNode,
-} from "../../topology/topology.js";
-import { isPlaceLabel, type Machine, podsPerNode, priceOfMachine } from "./launchable-machines.js";
-import type { PodDemands } from "./pod-demands.js";
+} from "../../topology/topology.ts";
+import { isPlaceLabel, type Machine, podsPerNode, priceOfMachine } from "./launchable-machines.ts";
+import type { PodDemands } from "./pod-demands.ts";
 
 /** A NodePool, or an entry of `autoscaling.nodes.groups`. */
 export interface NodeSource {

@@ -1,8 +1,8 @@
-import type { Node } from "../../kube/api/nodes.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { isZoneLabel } from "../../kube/api/provisioners.js";
-import { LABEL_ZONE } from "../../kube/api/well-known.js";
-import type { TopologyInput } from "../schema/topology.js";
+import type { Node } from "../../kube/api/nodes.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { isZoneLabel } from "../../kube/api/provisioners.ts";
+import { LABEL_ZONE } from "../../kube/api/well-known.ts";
+import type { TopologyInput } from "../schema/topology.ts";
 
 /**
  * A CSI driver puts its own zone label on real nodes, and `allowedTopologies` often uses it. The nodes of a scenario

@@ -6,14 +6,14 @@ import {
   type SettingLines,
   settingLinesOf,
   storeKey,
-} from "../../base/metrics/settings.js";
-import type { YamlPath } from "../../kube/read/yaml-document.js";
-import { locationOf } from "../assumptions.js";
-import { shownPath } from "../paths.js";
-import { fullReference } from "../scalars.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import type { Place } from "../shape.js";
-import { damagedStores } from "./data-damage.js";
+} from "../../base/metrics/settings.ts";
+import type { YamlPath } from "../../kube/read/yaml-document.ts";
+import { locationOf } from "../assumptions.ts";
+import { shownPath } from "../paths.ts";
+import { fullReference } from "../scalars.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import type { Place } from "../shape.ts";
+import { damagedStores } from "./data-damage.ts";
 
 /** `place` is the position of `spec`. */
 export function storeLines(spec: ScenarioSpec, place: Place): Record<string, SettingLines> {

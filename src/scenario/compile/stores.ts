@@ -1,18 +1,18 @@
 /** Finds the data that a second cluster does not have, although it runs the same workloads. */
-import { isPlacedStore, qualifiedName, withNamespace } from "../../base/metrics/subject.js";
-import { everyTime } from "../../cluster/discovery/rules/call-mix.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { StandbyGap } from "../../cluster/model/network.js";
-import { workloadsBehind } from "../../cluster/model/request-rates.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { dataStoreKind } from "../applications/data-stores.js";
-import { addAssumption, DECIDING, KEY } from "../assumptions.js";
-import { fullReference } from "../scalars.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { addProblem } from "../shape.js";
-import { ownerOf } from "./data-steps.js";
-import type { ObjectContext } from "./objects.js";
+import { isPlacedStore, qualifiedName, withNamespace } from "../../base/metrics/subject.ts";
+import { everyTime } from "../../cluster/discovery/rules/call-mix.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { StandbyGap } from "../../cluster/model/network.ts";
+import { workloadsBehind } from "../../cluster/model/request-rates.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { dataStoreKind } from "../applications/data-stores.ts";
+import { addAssumption, DECIDING, KEY } from "../assumptions.ts";
+import { fullReference } from "../scalars.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { addProblem } from "../shape.ts";
+import { ownerOf } from "./data-steps.ts";
+import type { ObjectContext } from "./objects.ts";
 
 /** The failures along a cycle of calls converge, because only a fraction of the requests goes round it. */
 const TOLERANCE = 1e-12;

@@ -1,13 +1,13 @@
 /** Compiles `workload.timings` into the start, readiness and stop times of each workload. */
-import { namePattern } from "../../base/name-pattern.js";
-import type { KubeletModel, PodTimings } from "../../cluster/model/kubelet.js";
-import type { Job } from "../../kube/api/workloads.js";
-import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { variateUs } from "../scalars.js";
-import type { TimingsInput } from "../schema/load.js";
-import { addUnknown, placeBelow } from "../shape.js";
-import { runsOf } from "./init-containers.js";
-import type { ObjectContext, ScenarioObjects } from "./objects.js";
+import { namePattern } from "../../base/name-pattern.ts";
+import type { KubeletModel, PodTimings } from "../../cluster/model/kubelet.ts";
+import type { Job } from "../../kube/api/workloads.ts";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { variateUs } from "../scalars.ts";
+import type { TimingsInput } from "../schema/load.ts";
+import { addUnknown, placeBelow } from "../shape.ts";
+import { runsOf } from "./init-containers.ts";
+import type { ObjectContext, ScenarioObjects } from "./objects.ts";
 
 const INSTANT = { kind: "constant", value: 0 } as const;
 

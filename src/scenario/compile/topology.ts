@@ -3,10 +3,10 @@
  * snapshots and traces.
  */
 
-import { closestOf } from "../../base/spelling.js";
-import type { Node } from "../../kube/api/nodes.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { placeOf } from "../../kube/read/snapshot.js";
+import { closestOf } from "../../base/spelling.ts";
+import type { Node } from "../../kube/api/nodes.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { placeOf } from "../../kube/read/snapshot.ts";
 import {
   type CentreSpec,
   type JoiningSpec,
@@ -19,13 +19,13 @@ import {
   type SiteSpec,
   type Topology,
   withJoining,
-} from "../../topology/topology.js";
-import { TOPOLOGY_DEFAULTS } from "../defaults.js";
-import { bytesPerSecondOf, durationUs, fractionOf, quantityOf, variateUs } from "../scalars.js";
-import type { TopologyInput } from "../schema/topology.js";
-import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
-import { deviceLabels } from "./devices.js";
-import { compileRouting } from "./routing.js";
+} from "../../topology/topology.ts";
+import { TOPOLOGY_DEFAULTS } from "../defaults.ts";
+import { bytesPerSecondOf, durationUs, fractionOf, quantityOf, variateUs } from "../scalars.ts";
+import type { TopologyInput } from "../schema/topology.ts";
+import { addProblem, addUnknown, type Place, placeBelow } from "../shape.ts";
+import { deviceLabels } from "./devices.ts";
+import { compileRouting } from "./routing.ts";
 
 /** Overrides the node count of one pool, which is named `<centre>/<pool>`. */
 export interface NodePoolCount {

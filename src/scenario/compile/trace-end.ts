@@ -1,12 +1,12 @@
 /** Implements `spec.endWithTraces`, with which one scenario suits both a short sample and a trace of several months. */
-import { DAY, formatDuration, HOUR, MINUTE, type Micros, SECOND } from "../../base/units/time.js";
-import type { ArrivalModel } from "../../cluster/model/workload.js";
-import { mean } from "../../engine/variates.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { checkTimes } from "../checks.js";
-import { durationUs } from "../scalars.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { addProblem, type Place } from "../shape.js";
+import { DAY, formatDuration, HOUR, MINUTE, type Micros, SECOND } from "../../base/units/time.ts";
+import type { ArrivalModel } from "../../cluster/model/workload.ts";
+import { mean } from "../../engine/variates.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { checkTimes } from "../checks.ts";
+import { durationUs } from "../scalars.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { addProblem, type Place } from "../shape.ts";
 
 /** Returns the scenario's horizon, shortened to the end of its traces if it asks for that. */
 export function horizonWithTraces(

@@ -3,23 +3,23 @@
  * know which port a request uses, so any other gets a warning.
  */
 
-import { withNamespace } from "../../base/metrics/subject.js";
-import { nameText } from "../../base/words.js";
-import type { TrafficModel } from "../../cluster/model/network.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { Service } from "../../kube/api/services.js";
-import type { Problems } from "../../kube/read/problems.js";
-import type { YamlPath } from "../../kube/read/yaml-document.js";
-import { PodIndex } from "../../kube/rules/pod-index.js";
-import { serviceClients } from "../../kube/rules/service-clients.js";
-import { missedPorts } from "../../kube/rules/unreachable-ports.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { assumeFact, type Completed } from "../evidence/facts.js";
-import { nameOf } from "../evidence/service-graph.js";
-import type { WorkloadInput } from "../schema/workload.js";
-import { addProblem, type Place } from "../shape.js";
-import type { ServiceUsers } from "../traffic.js";
-import type { ObjectContext, ScenarioObjects } from "./objects.js";
+import { withNamespace } from "../../base/metrics/subject.ts";
+import { nameText } from "../../base/words.ts";
+import type { TrafficModel } from "../../cluster/model/network.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { Service } from "../../kube/api/services.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import type { YamlPath } from "../../kube/read/yaml-document.ts";
+import { PodIndex } from "../../kube/rules/pod-index.ts";
+import { serviceClients } from "../../kube/rules/service-clients.ts";
+import { missedPorts } from "../../kube/rules/unreachable-ports.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { assumeFact, type Completed } from "../evidence/facts.ts";
+import { nameOf } from "../evidence/service-graph.ts";
+import type { WorkloadInput } from "../schema/workload.ts";
+import { addProblem, type Place } from "../shape.ts";
+import type { ServiceUsers } from "../traffic.ts";
+import type { ObjectContext, ScenarioObjects } from "./objects.ts";
 
 export function withUnreachablePorts(given: Completed, context: ObjectContext): Completed {
   const { spec, written } = given;

@@ -1,14 +1,14 @@
 /** Determines the Kubernetes version of a scenario. */
-import type { Node } from "../../kube/api/nodes.js";
+import type { Node } from "../../kube/api/nodes.ts";
 import {
   clusterVersionOf,
   DEFAULT_KUBERNETES_VERSION,
   type KubernetesVersion,
   parseKubernetesVersion,
-} from "../../kube/api/version.js";
-import type { Problems } from "../../kube/read/problems.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { addProblem, type Place } from "../shape.js";
+} from "../../kube/api/version.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { addProblem, type Place } from "../shape.ts";
 
 export function versionOf(
   { kubernetesVersion }: ScenarioSpec,

@@ -3,17 +3,17 @@
  * the scenario, so every policy and replication measures the same subjects, and their runs can be paired.
  */
 
-import { METRICS } from "../../base/metrics/metric-table.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { namePattern } from "../../base/name-pattern.js";
-import type { Model, PolicyModel } from "../../cluster/model/model.js";
+import { METRICS } from "../../base/metrics/metric-table.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { namePattern } from "../../base/name-pattern.ts";
+import type { Model, PolicyModel } from "../../cluster/model/model.ts";
 import {
   isWorkload,
   ownerSubjectOf,
   podSpecOf,
   workloadKindOf,
   workloadSize,
-} from "../../kube/rules/workload-kinds.js";
+} from "../../kube/rules/workload-kinds.ts";
 
 /** Of each of the three kinds, at most this many subjects are reported unless the scenario names them. */
 const SUBJECTS_MAX = 20;

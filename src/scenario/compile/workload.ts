@@ -3,15 +3,15 @@
  * centres.
  */
 
-import { parseNamespacedName } from "../../base/metrics/subject.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { TrafficModel } from "../../cluster/model/network.js";
-import type { ArrivalModel, RolloutModel } from "../../cluster/model/workload.js";
-import type { Node } from "../../kube/api/nodes.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { GPU_MILLI_PER_GPU } from "../../kube/api/well-known.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { readTextParts } from "../../kube/read/text-parts.js";
+import { parseNamespacedName } from "../../base/metrics/subject.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import type { TrafficModel } from "../../cluster/model/network.ts";
+import type { ArrivalModel, RolloutModel } from "../../cluster/model/workload.ts";
+import type { Node } from "../../kube/api/nodes.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { GPU_MILLI_PER_GPU } from "../../kube/api/well-known.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { readTextParts } from "../../kube/read/text-parts.ts";
 import {
   expectedArrivals,
   type OpenbArrivals,
@@ -20,18 +20,18 @@ import {
   openbNodeObjects,
   readOpenbNodes,
   readOpenbPods,
-} from "../../kube/traces/openb.js";
-import { readTasks, taskArrivals } from "../../kube/traces/tasks.js";
-import type { Topology } from "../../topology/topology.js";
-import { addAssumption, KEY } from "../assumptions.js";
-import { DEAD_CONNECTION_TIMEOUT } from "../defaults.js";
-import { pathBeside, pathInFolder } from "../paths.js";
-import { durationUs, fractionOf, ratePerSecond } from "../scalars.js";
-import type { WorkloadInput } from "../schema/workload.js";
-import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
-import type { ServiceUsers } from "../traffic.js";
-import { centresOf } from "./locations.js";
-import type { ObjectContext, ScenarioObjects } from "./objects.js";
+} from "../../kube/traces/openb.ts";
+import { readTasks, taskArrivals } from "../../kube/traces/tasks.ts";
+import type { Topology } from "../../topology/topology.ts";
+import { addAssumption, KEY } from "../assumptions.ts";
+import { DEAD_CONNECTION_TIMEOUT } from "../defaults.ts";
+import { pathBeside, pathInFolder } from "../paths.ts";
+import { durationUs, fractionOf, ratePerSecond } from "../scalars.ts";
+import type { WorkloadInput } from "../schema/workload.ts";
+import { addProblem, addUnknown, type Place, placeBelow } from "../shape.ts";
+import type { ServiceUsers } from "../traffic.ts";
+import { centresOf } from "./locations.ts";
+import type { ObjectContext, ScenarioObjects } from "./objects.ts";
 
 export interface CompiledTraces {
   readonly nodes: readonly Node[];

@@ -1,8 +1,8 @@
 /** Gives pods the placement rules that spread them evenly over some centres, in place of their own rules on zones. */
-import type { PodAffinityTerm } from "../../kube/api/affinity.js";
-import type { LabelSelector } from "../../kube/api/metadata.js";
-import type { PodSpec } from "../../kube/api/pods.js";
-import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../topology/topology.js";
+import type { PodAffinityTerm } from "../../kube/api/affinity.ts";
+import type { LabelSelector } from "../../kube/api/metadata.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
+import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../topology/topology.ts";
 
 /** `labelSelector` selects the pods of the workload. */
 export function spreadOver(centres: readonly string[], spec: PodSpec, labelSelector: LabelSelector): PodSpec {

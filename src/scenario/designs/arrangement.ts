@@ -8,10 +8,10 @@
  * runbook for the home site fences Patroni there, scales the second cluster up and promotes its replica.
  */
 
-import type { FailureSelector } from "../../base/failures/failure-selectors.js";
-import type { Layout } from "../schema/layouts.js";
-import type { DesignInput } from "./input.js";
-import type { StoreChoice } from "./stores.js";
+import type { FailureSelector } from "../../base/failures/failure-selectors.ts";
+import type { Layout } from "../schema/layouts.ts";
+import type { DesignInput } from "./input.ts";
+import type { StoreChoice } from "./stores.ts";
 
 /** The number of etcd members in each centre. */
 export type EtcdMembers = Readonly<Record<string, number>>;

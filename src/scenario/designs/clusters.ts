@@ -1,20 +1,20 @@
 /** Divides a workload and its stores among the clusters of a design. */
 
-import { present } from "../../base/assert.js";
-import type { ApplicationModel } from "../../cluster/applications/rules/model.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { StepInput } from "../schema/actors.js";
-import type { ClusterInput } from "../schema/clusters.js";
+import { present } from "../../base/assert.ts";
+import type { ApplicationModel } from "../../cluster/applications/rules/model.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { StepInput } from "../schema/actors.ts";
+import type { ClusterInput } from "../schema/clusters.ts";
 import {
   type Arrangement,
   type DesignGoal,
   hasOneCluster,
   isBuiltLater,
   recoversHome,
-} from "./arrangement.js";
-import type { DesignInput } from "./input.js";
-import { acrossClustersOf } from "./replication.js";
+} from "./arrangement.ts";
+import type { DesignInput } from "./input.ts";
+import { acrossClustersOf } from "./replication.ts";
 
 /** The part of each Deployment that a warm standby runs. */
 const WARM_FRACTION = 0.25;

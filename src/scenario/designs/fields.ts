@@ -1,13 +1,13 @@
 /** The entry points of a design, and the fields that place and replicate its stores. Each replaces the field of today's design. */
 
-import type { ApplicationModel } from "../../cluster/applications/rules/model.js";
-import { STANDALONE } from "../applications/single-stores.js";
-import { fullReference } from "../scalars.js";
-import type { ScenarioFields } from "../schema/scenario.js";
-import type { OverrideInput } from "../schema/workload.js";
-import { type Arrangement, hasOneCluster } from "./arrangement.js";
-import type { DesignInput } from "./input.js";
-import { acrossClustersOf, movedPrimary, replicationOf } from "./replication.js";
+import type { ApplicationModel } from "../../cluster/applications/rules/model.ts";
+import { STANDALONE } from "../applications/single-stores.ts";
+import { fullReference } from "../scalars.ts";
+import type { ScenarioFields } from "../schema/scenario.ts";
+import type { OverrideInput } from "../schema/workload.ts";
+import { type Arrangement, hasOneCluster } from "./arrangement.ts";
+import type { DesignInput } from "./input.ts";
+import { acrossClustersOf, movedPrimary, replicationOf } from "./replication.ts";
 
 /** Global DNS can send users to every centre that has nodes. With a standby, it prefers the home site. */
 export function designNetwork(design: Arrangement, input: DesignInput): ScenarioFields["network"] {

@@ -1,12 +1,12 @@
 /** Reads from a scenario what all its designs share: the centres, the workloads, the stores and the times for people. */
 
-import type { Model } from "../../cluster/model/model.js";
-import { mean } from "../../engine/variates.js";
-import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { fullReference } from "../scalars.js";
-import type { ScenarioFields } from "../schema/scenario.js";
-import type { DesignStore } from "./stores.js";
-import { type Times, timesOf } from "./times.js";
+import type { Model } from "../../cluster/model/model.ts";
+import { mean } from "../../engine/variates.ts";
+import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { fullReference } from "../scalars.ts";
+import type { ScenarioFields } from "../schema/scenario.ts";
+import type { DesignStore } from "./stores.ts";
+import { type Times, timesOf } from "./times.ts";
 
 export interface DesignInput {
   /** Today's design, as it is written and compiled. */

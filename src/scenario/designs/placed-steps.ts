@@ -1,13 +1,13 @@
 /** The steps of a design's runbook for the external services and the replicated storage, which no design moves. */
-import { type PlacedStoreModel, ruleOf } from "../../cluster/applications/rules/places.js";
-import { majorityOf } from "../../cluster/applications/rules/quorum.js";
-import type { StoreLoss } from "../../cluster/applications/rules/recovery-steps.js";
-import type { RunbookPart } from "../applications/runbook-steps.js";
-import type { StepInput } from "../schema/actors.js";
-import type { LostPlace } from "./arrangement.js";
-import type { DesignInput } from "./input.js";
-import { recoveryPart } from "./recovery-part.js";
-import { stepsBeforeRepair } from "./times.js";
+import { type PlacedStoreModel, ruleOf } from "../../cluster/applications/rules/places.ts";
+import { majorityOf } from "../../cluster/applications/rules/quorum.ts";
+import type { StoreLoss } from "../../cluster/applications/rules/recovery-steps.ts";
+import type { RunbookPart } from "../applications/runbook-steps.ts";
+import type { StepInput } from "../schema/actors.ts";
+import type { LostPlace } from "./arrangement.ts";
+import type { DesignInput } from "./input.ts";
+import { recoveryPart } from "./recovery-part.ts";
+import { stepsBeforeRepair } from "./times.ts";
 
 /** The user's own steps for this loss are kept, because the store is the same in every design. */
 export function placedSteps(loss: LostPlace, input: DesignInput): RunbookPart[] {

@@ -1,12 +1,12 @@
 /** The steps of a design's runbook for one store, as far as the scenario has the times, the backup and the size for them. */
 
-import type { ApplicationModel } from "../../cluster/applications/rules/model.js";
-import { backupCentresOf } from "../../cluster/applications/rules/model.js";
-import { recoverySteps, type StoreLoss } from "../../cluster/applications/rules/recovery-steps.js";
-import { type RunbookPart, storePart } from "../applications/runbook-steps.js";
-import { unmetNeed } from "../compile/data-steps.js";
-import type { LostPlace } from "./arrangement.js";
-import type { DesignInput } from "./input.js";
+import type { ApplicationModel } from "../../cluster/applications/rules/model.ts";
+import { backupCentresOf } from "../../cluster/applications/rules/model.ts";
+import { recoverySteps, type StoreLoss } from "../../cluster/applications/rules/recovery-steps.ts";
+import { type RunbookPart, storePart } from "../applications/runbook-steps.ts";
+import { unmetNeed } from "../compile/data-steps.ts";
+import type { LostPlace } from "./arrangement.ts";
+import type { DesignInput } from "./input.ts";
 
 /** Returns undefined if the store has no documented recovery, or if the time for it is missing. */
 export function recoveryPart(

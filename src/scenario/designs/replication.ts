@@ -1,12 +1,12 @@
 /** Turns a design's choice of synchronous replicas into the settings of a store, within its cluster and across clusters. */
 
-import { formatDuration } from "../../base/units/time.js";
-import { canPerform } from "../../cluster/applications/rules/recovery-steps.js";
-import type { ApplicationSettings } from "../schema/applications.js";
-import type { Layout, ReplicationChoice } from "../schema/layouts.js";
-import { type Arrangement, hasOneCluster } from "./arrangement.js";
-import type { DesignInput } from "./input.js";
-import { type DesignStore, replicasIn, type StoreChoice } from "./stores.js";
+import { formatDuration } from "../../base/units/time.ts";
+import { canPerform } from "../../cluster/applications/rules/recovery-steps.ts";
+import type { ApplicationSettings } from "../schema/applications.ts";
+import type { Layout, ReplicationChoice } from "../schema/layouts.ts";
+import { type Arrangement, hasOneCluster } from "./arrangement.ts";
+import type { DesignInput } from "./input.ts";
+import { type DesignStore, replicasIn, type StoreChoice } from "./stores.ts";
 
 interface ReplicationMode {
   /** The number of replicas that confirm a write. */

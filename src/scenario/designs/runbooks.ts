@@ -3,10 +3,10 @@
  * performs the steps in turn, while new nodes are on their way.
  */
 
-import type { ApplicationModel } from "../../cluster/applications/rules/model.js";
-import { keepsQuorum } from "../../cluster/applications/rules/quorum.js";
-import type { StoreLoss } from "../../cluster/applications/rules/recovery-steps.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
+import type { ApplicationModel } from "../../cluster/applications/rules/model.ts";
+import { keepsQuorum } from "../../cluster/applications/rules/quorum.ts";
+import type { StoreLoss } from "../../cluster/applications/rules/recovery-steps.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
 import {
   allSteps,
   etcdPart,
@@ -17,25 +17,25 @@ import {
   restartSteps,
   safeToRestart,
   withNewPods,
-} from "../applications/runbook-steps.js";
-import { needsCluster } from "../compile/actor-clusters.js";
-import { hasRenewableClaims } from "../compile/actors.js";
-import type { ActorInput, StepInput } from "../schema/actors.js";
+} from "../applications/runbook-steps.ts";
+import { needsCluster } from "../compile/actor-clusters.ts";
+import { hasRenewableClaims } from "../compile/actors.ts";
+import type { ActorInput, StepInput } from "../schema/actors.ts";
 import {
   type Arrangement,
   type DesignGoal,
   hasOneCluster,
   type LostPlace,
   primaryCluster,
-} from "./arrangement.js";
-import { scaleSteps, standbyName } from "./clusters.js";
-import type { DesignInput } from "./input.js";
-import { placedSteps } from "./placed-steps.js";
-import { recoveryPart } from "./recovery-part.js";
-import { acrossClustersOf, replicationOf } from "./replication.js";
-import { isSingle, lossInCluster, lossOfCluster, lostReplicas } from "./store-losses.js";
-import type { DesignStore, StoreChoice } from "./stores.js";
-import { withOtherTimes } from "./times.js";
+} from "./arrangement.ts";
+import { scaleSteps, standbyName } from "./clusters.ts";
+import type { DesignInput } from "./input.ts";
+import { placedSteps } from "./placed-steps.ts";
+import { recoveryPart } from "./recovery-part.ts";
+import { acrossClustersOf, replicationOf } from "./replication.ts";
+import { isSingle, lossInCluster, lossOfCluster, lostReplicas } from "./store-losses.ts";
+import type { DesignStore, StoreChoice } from "./stores.ts";
+import { withOtherTimes } from "./times.ts";
 
 export interface DesignRunbook extends RunbookPart {
   readonly loss: LostPlace;

@@ -4,13 +4,13 @@
  * centres lose two with either centre, and so lack their quorum.
  */
 
-import { SECOND } from "../../base/units/time.js";
-import type { ApplicationModel } from "../../cluster/applications/rules/model.js";
-import type { StoreLoss } from "../../cluster/applications/rules/recovery-steps.js";
-import { type Arrangement, type LostPlace, primaryCluster } from "./arrangement.js";
-import type { DesignInput } from "./input.js";
-import { type Following, replicationOf } from "./replication.js";
-import { isQuorum, replicasIn, type StoreChoice } from "./stores.js";
+import { SECOND } from "../../base/units/time.ts";
+import type { ApplicationModel } from "../../cluster/applications/rules/model.ts";
+import type { StoreLoss } from "../../cluster/applications/rules/recovery-steps.ts";
+import { type Arrangement, type LostPlace, primaryCluster } from "./arrangement.ts";
+import type { DesignInput } from "./input.ts";
+import { type Following, replicationOf } from "./replication.ts";
+import { isQuorum, replicasIn, type StoreChoice } from "./stores.ts";
 
 interface Circumstances {
   readonly successor: string;

@@ -1,12 +1,12 @@
 /** The databases and brokers of a scenario, and what a design can decide about them. */
 
-import { type ApplicationModel, backupCentresOf, ROLES } from "../../cluster/applications/rules/model.js";
-import { evenSpread, majorityOf } from "../../cluster/applications/rules/quorum.js";
-import type { Model } from "../../cluster/model/model.js";
-import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { STANDALONE, standaloneApplication } from "../applications/single-stores.js";
-import { fullReference } from "../scalars.js";
-import type { LayoutsInput, ReplicationChoice } from "../schema/layouts.js";
+import { type ApplicationModel, backupCentresOf, ROLES } from "../../cluster/applications/rules/model.ts";
+import { evenSpread, majorityOf } from "../../cluster/applications/rules/quorum.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { STANDALONE, standaloneApplication } from "../applications/single-stores.ts";
+import { fullReference } from "../scalars.ts";
+import type { LayoutsInput, ReplicationChoice } from "../schema/layouts.ts";
 
 export interface DesignStore {
   readonly application: ApplicationModel;

@@ -7,11 +7,11 @@
  * other centre, and the third is spare, so that the loss of a node stops no writes.
  */
 
-import type { Layout } from "../schema/layouts.js";
-import { primaryCluster } from "./arrangement.js";
-import type { DesignInput } from "./input.js";
-import { effectiveReplication } from "./replication.js";
-import { type DesignStore, type StoreChoice, spreadOver } from "./stores.js";
+import type { Layout } from "../schema/layouts.ts";
+import { primaryCluster } from "./arrangement.ts";
+import type { DesignInput } from "./input.ts";
+import { effectiveReplication } from "./replication.ts";
+import { type DesignStore, type StoreChoice, spreadOver } from "./stores.ts";
 
 /** Returns the choice that changes the store least, and with which the loss of a centre costs no writes if the layout allows it. */
 export function guaranteeingChoice(store: DesignStore, layout: Layout, input: DesignInput): StoreChoice {

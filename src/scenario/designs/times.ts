@@ -1,10 +1,10 @@
 /** The times that people need in the generated runbooks: those that the user states, or else those of the user's own runbooks. */
 
-import { mean } from "../../engine/variates.js";
-import { FENCE_TIME } from "../applications/runbook-steps.js";
-import { variateUs } from "../scalars.js";
-import type { ActorInput, StepInput } from "../schema/actors.js";
-import type { ScenarioFields } from "../schema/scenario.js";
+import { mean } from "../../engine/variates.ts";
+import { FENCE_TIME } from "../applications/runbook-steps.ts";
+import { variateUs } from "../scalars.ts";
+import type { ActorInput, StepInput } from "../schema/actors.ts";
+import type { ScenarioFields } from "../schema/scenario.ts";
 
 type Time = StepInput["duration"];
 

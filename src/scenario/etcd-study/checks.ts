@@ -1,17 +1,17 @@
 /** Validates the times, timers, clients and events of one variant of an EtcdStudy. */
 
-import { SECOND } from "../../base/units/time.js";
-import type { WarningKind } from "../../base/warnings.js";
-import type { StudyAction } from "../../etcd/standalone/model.js";
-import type { Problems } from "../../kube/read/problems.js";
-import type { YamlPath } from "../../kube/read/yaml-document.js";
-import { DEFRAGMENTATION_ASSUMPTION } from "../compile/etcd-database.js";
-import { keysGiven } from "../fields.js";
-import { durationUs } from "../scalars.js";
-import { addProblem, type Place } from "../shape.js";
-import { ETCD_CLIENT_DEFAULTS, ETCD_FLAG_DEFAULTS, ETCD_STUDY_DEFAULTS } from "./defaults.js";
-import type { EtcdEventInput, EtcdVariantInput } from "./schema.js";
-import { actionKind } from "./schema.js";
+import { SECOND } from "../../base/units/time.ts";
+import type { WarningKind } from "../../base/warnings.ts";
+import type { StudyAction } from "../../etcd/standalone/model.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import type { YamlPath } from "../../kube/read/yaml-document.ts";
+import { DEFRAGMENTATION_ASSUMPTION } from "../compile/etcd-database.ts";
+import { keysGiven } from "../fields.ts";
+import { durationUs } from "../scalars.ts";
+import { addProblem, type Place } from "../shape.ts";
+import { ETCD_CLIENT_DEFAULTS, ETCD_FLAG_DEFAULTS, ETCD_STUDY_DEFAULTS } from "./defaults.ts";
+import type { EtcdEventInput, EtcdVariantInput } from "./schema.ts";
+import { actionKind } from "./schema.ts";
 
 type Report = (path: YamlPath, message: string, details?: { value?: unknown; warning?: WarningKind }) => void;
 

@@ -1,9 +1,9 @@
 /** Compiles one validated variant of an EtcdStudy. Hosts, members and clients are numbered from 0. */
 
-import { wholeValue } from "../../base/units/quantity.js";
-import type { Micros } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
-import { mean } from "../../engine/variates.js";
+import { wholeValue } from "../../base/units/quantity.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { Variate } from "../../base/units/variate.ts";
+import { mean } from "../../engine/variates.ts";
 import type {
   EtcdCosts,
   EtcdModel,
@@ -11,24 +11,24 @@ import type {
   MemberModel,
   MemberNumber,
   PathModel,
-} from "../../etcd/model.js";
-import type { ClientPlan, EtcdVariant } from "../../etcd/standalone/model.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { COMPACTION_FIELDS, compileDatabase, SIZE_FIELDS } from "../compile/etcd-database.js";
-import { compileEtcdVersion } from "../etcd-version.js";
-import { withDefaults } from "../fields.js";
-import { type DistributionSpec, durationUs, fractionOf, quantityOf, variateUs } from "../scalars.js";
-import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
+} from "../../etcd/model.ts";
+import type { ClientPlan, EtcdVariant } from "../../etcd/standalone/model.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { COMPACTION_FIELDS, compileDatabase, SIZE_FIELDS } from "../compile/etcd-database.ts";
+import { compileEtcdVersion } from "../etcd-version.ts";
+import { withDefaults } from "../fields.ts";
+import { type DistributionSpec, durationUs, fractionOf, quantityOf, variateUs } from "../scalars.ts";
+import { addProblem, addUnknown, type Place, placeBelow } from "../shape.ts";
 import {
   ETCD_CLIENT_DEFAULTS,
   ETCD_COST_DEFAULTS,
   ETCD_FLAG_DEFAULTS,
   ETCD_NETWORK_DEFAULTS,
   ETCD_STUDY_DEFAULTS,
-} from "./defaults.js";
-import { compileEtcdEvents } from "./events.js";
-import { hostsNamed } from "./hosts.js";
-import type { EtcdClientInput, EtcdMemberInput, EtcdVariantInput } from "./schema.js";
+} from "./defaults.ts";
+import { compileEtcdEvents } from "./events.ts";
+import { hostsNamed } from "./hosts.ts";
+import type { EtcdClientInput, EtcdMemberInput, EtcdVariantInput } from "./schema.ts";
 
 /**
  * Compiles one variant. Returns undefined if its centres, members, clients or links have errors, such as an

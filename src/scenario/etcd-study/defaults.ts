@@ -1,11 +1,11 @@
 /** The defaults of the EtcdStudy format, written as they would be in a file. */
 
-import { formatDuration, MILLISECOND } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
-import { MEASURED_COSTS } from "../../etcd/defaults.js";
-import { ETCD_MODEL_DEFAULTS } from "../../etcd/model.js";
-import type { DistributionSpec } from "../scalars.js";
-import { ETCD_QUOTA_DEFAULT } from "../schema/etcd-database.js";
+import { formatDuration, MILLISECOND } from "../../base/units/time.ts";
+import type { Variate } from "../../base/units/variate.ts";
+import { MEASURED_COSTS } from "../../etcd/defaults.ts";
+import { ETCD_MODEL_DEFAULTS } from "../../etcd/model.ts";
+import type { DistributionSpec } from "../scalars.ts";
+import { ETCD_QUOTA_DEFAULT } from "../schema/etcd-database.ts";
 
 export const ETCD_STUDY_DEFAULTS = {
   seed: "1",

@@ -4,31 +4,31 @@
  * each at the position where the author wrote the value.
  */
 import { z } from "zod";
-import { METRICS } from "../../base/metrics/metric-table.js";
-import { namePattern } from "../../base/name-pattern.js";
-import type { Micros } from "../../base/units/time.js";
-import type { EtcdStudyModel, EtcdVariant } from "../../etcd/standalone/model.js";
-import type { FileSource } from "../../kube/read/files.js";
-import { Problems } from "../../kube/read/problems.js";
-import type { YamlDocument } from "../../kube/read/yaml-document.js";
-import { readYaml } from "../../kube/read/yaml-reader.js";
-import { checkOneFormOfAxes, migratedAxes } from "../../migration/etcd-study.js";
-import { declaredMetricsOf } from "../declared-metrics.js";
+import { METRICS } from "../../base/metrics/metric-table.ts";
+import { namePattern } from "../../base/name-pattern.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { EtcdStudyModel, EtcdVariant } from "../../etcd/standalone/model.ts";
+import type { FileSource } from "../../kube/read/files.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import type { YamlDocument } from "../../kube/read/yaml-document.ts";
+import { readYaml } from "../../kube/read/yaml-reader.ts";
+import { checkOneFormOfAxes, migratedAxes } from "../../migration/etcd-study.ts";
+import { declaredMetricsOf } from "../declared-metrics.ts";
 import {
   checkMetricName,
   checkObjectiveFields,
   compileObjectives,
   type Objective,
   subjectPrefixes,
-} from "../objectives.js";
-import { withSettings, writtenAt } from "../settings.js";
-import { addProblem, addUnknown, checkShape, type Place, placeBelow } from "../shape.js";
-import { collect, UniqueProblems } from "../unique-problems.js";
-import { type Axis, childOf, readAxes, type Variant, type VariedDocument, variantsOf } from "../variants.js";
-import { checkEtcdVariant } from "./checks.js";
-import { compileEtcdVariant } from "./compile.js";
-import { ETCD_STUDY_DEFAULTS } from "./defaults.js";
-import { type EtcdStudyInput, etcdStudySchema, etcdSweepSchema, etcdVariantSchema } from "./schema.js";
+} from "../objectives.ts";
+import { withSettings, writtenAt } from "../settings.ts";
+import { addProblem, addUnknown, checkShape, type Place, placeBelow } from "../shape.ts";
+import { collect, UniqueProblems } from "../unique-problems.ts";
+import { type Axis, childOf, readAxes, type Variant, type VariedDocument, variantsOf } from "../variants.ts";
+import { checkEtcdVariant } from "./checks.ts";
+import { compileEtcdVariant } from "./compile.ts";
+import { ETCD_STUDY_DEFAULTS } from "./defaults.ts";
+import { type EtcdStudyInput, etcdStudySchema, etcdSweepSchema, etcdVariantSchema } from "./schema.ts";
 
 /** Values that replace those of the file. */
 export interface EtcdStudyOverrides {

@@ -3,26 +3,26 @@
  * `eachMember` or `eachCentre` is expanded into one event per target.
  */
 
-import { formatDuration, type Micros } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
-import { mean, scaled } from "../../engine/variates.js";
-import type { EtcdModel, MemberNumber } from "../../etcd/model.js";
+import { formatDuration, type Micros } from "../../base/units/time.ts";
+import type { Variate } from "../../base/units/variate.ts";
+import { mean, scaled } from "../../engine/variates.ts";
+import type { EtcdModel, MemberNumber } from "../../etcd/model.ts";
 import type {
   EventPlan,
   StudyAction,
   StudyLink,
   StudyOccurrence,
   StudyScope,
-} from "../../etcd/standalone/model.js";
-import { releasedEventKind } from "../../etcd/standalone/released-kinds.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { deleteKeysCommand } from "../compile/etcd-database.js";
-import { keysGiven } from "../fields.js";
-import { durationUs, fractionOf, variateUs } from "../scalars.js";
-import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
-import { ETCD_STUDY_DEFAULTS } from "./defaults.js";
-import { hostsNamed } from "./hosts.js";
-import { actionKind, type EtcdEventInput, type EtcdScopeInput, type EtcdVariantInput } from "./schema.js";
+} from "../../etcd/standalone/model.ts";
+import { releasedEventKind } from "../../etcd/standalone/released-kinds.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { deleteKeysCommand } from "../compile/etcd-database.ts";
+import { keysGiven } from "../fields.ts";
+import { durationUs, fractionOf, variateUs } from "../scalars.ts";
+import { addProblem, addUnknown, type Place, placeBelow } from "../shape.ts";
+import { ETCD_STUDY_DEFAULTS } from "./defaults.ts";
+import { hostsNamed } from "./hosts.ts";
+import { actionKind, type EtcdEventInput, type EtcdScopeInput, type EtcdVariantInput } from "./schema.ts";
 
 interface Context {
   readonly spec: EtcdVariantInput;

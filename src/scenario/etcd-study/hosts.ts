@@ -1,7 +1,7 @@
 /** Resolves the name of a centre or an etcd member to hosts. */
-import type { HostModel } from "../../etcd/model.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { addUnknown, type Place } from "../shape.js";
+import type { HostModel } from "../../etcd/model.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { addUnknown, type Place } from "../shape.ts";
 
 /**
  * Returns the hosts in a centre, or the host of one member. The last entry of `hosts` runs operator commands

@@ -4,12 +4,12 @@
  */
 
 import { z } from "zod";
-import type { StudyAction } from "../../etcd/standalone/model.js";
-import { FORMER_VARY_FIELDS } from "../../migration/etcd-study.js";
-import { SCENARIO_API_VERSION } from "../api-version.js";
-import { declaredMetricFields } from "../declared-metrics.js";
-import { ETCD_VERSION_FIELDS } from "../etcd-version.js";
-import { exactlyOne, flag, oneOf, optional, trueOnly, withExactlyOneOf } from "../fields.js";
+import type { StudyAction } from "../../etcd/standalone/model.ts";
+import { FORMER_VARY_FIELDS } from "../../migration/etcd-study.ts";
+import { SCENARIO_API_VERSION } from "../api-version.ts";
+import { declaredMetricFields } from "../declared-metrics.ts";
+import { ETCD_VERSION_FIELDS } from "../etcd-version.ts";
+import { exactlyOne, flag, oneOf, optional, trueOnly, withExactlyOneOf } from "../fields.ts";
 import {
   distribution,
   duration,
@@ -20,17 +20,17 @@ import {
   quantity,
   seed,
   wholeNumber,
-} from "../scalars.js";
-import { deletedAmount, etcdDatabaseFields } from "../schema/etcd-database.js";
-import { bound, objectiveOver } from "../schema/scenario.js";
-import { varyFields } from "../schema/vary.js";
+} from "../scalars.ts";
+import { deletedAmount, etcdDatabaseFields } from "../schema/etcd-database.ts";
+import { bound, objectiveOver } from "../schema/scenario.ts";
+import { varyFields } from "../schema/vary.ts";
 import {
   ETCD_CLIENT_DEFAULTS as CLIENT,
   ETCD_COST_DEFAULTS as COST,
   ETCD_FLAG_DEFAULTS as FLAG,
   ETCD_NETWORK_DEFAULTS as NETWORK,
   ETCD_STUDY_DEFAULTS as STUDY,
-} from "./defaults.js";
+} from "./defaults.ts";
 
 /** The two ends of a link, which are centres or members. */
 const ends = {

@@ -1,15 +1,15 @@
 /** Finds the add-ons in the cluster that a workload's pods need in order to start, or to read their files. */
-import { nameText } from "../../base/words.js";
-import type { HiddenDependency } from "../../cluster/model/dependencies.js";
-import type { ClaimSpec } from "../../kube/api/storage.js";
-import type { WorkloadObject } from "../../kube/api/workloads.js";
-import { itemsOf } from "../../kube/read/api-rules/rule.js";
-import type { Field } from "../../kube/read/field.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { dependenciesOn, type Evidence, type Host, podsHost } from "./hosts.js";
-import { runs } from "./infer-calls.js";
-import { manifestsOf, nameIn, textIn } from "./manifests.js";
-import { nameOf } from "./service-graph.js";
+import { nameText } from "../../base/words.ts";
+import type { HiddenDependency } from "../../cluster/model/dependencies.ts";
+import type { ClaimSpec } from "../../kube/api/storage.ts";
+import type { WorkloadObject } from "../../kube/api/workloads.ts";
+import { itemsOf } from "../../kube/read/api-rules/rule.ts";
+import type { Field } from "../../kube/read/field.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { dependenciesOn, type Evidence, type Host, podsHost } from "./hosts.ts";
+import { runs } from "./infer-calls.ts";
+import { manifestsOf, nameIn, textIn } from "./manifests.ts";
+import { nameOf } from "./service-graph.ts";
 
 const VAULT = "vault.hashicorp.com/";
 /** The injector reads its flags with Go's strconv.ParseBool. */

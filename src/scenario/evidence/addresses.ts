@@ -2,8 +2,8 @@
  * Finds the Services that a text addresses. A Service's name alone proves little, because databases, users and
  * images are often named alike. A name therefore counts only where it is written like a host.
  */
-import type { Service } from "../../kube/api/services.js";
-import type { Setting } from "../../kube/read/pod-configuration.js";
+import type { Service } from "../../kube/api/services.ts";
+import type { Setting } from "../../kube/read/pod-configuration.ts";
 
 export interface Address {
   readonly service: Service;

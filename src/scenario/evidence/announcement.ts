@@ -1,6 +1,6 @@
 /** What the readers of MetalLB (metallb.ts) and kube-vip (kube-vip.ts) find out about the address of a Service. */
-import type { Micros } from "../../base/units/time.js";
-import type { TopologyNode } from "../../topology/topology.js";
+import type { Micros } from "../../base/units/time.ts";
+import type { TopologyNode } from "../../topology/topology.ts";
 
 /** One way in which the address can be announced. */
 export interface Announcement {

@@ -1,12 +1,12 @@
 /** Takes the time in which the address of the API moves to another node from kube-vip's settings. */
-import { durationText } from "../../base/units/duration-text.js";
-import { formatDuration } from "../../base/units/time.js";
-import type { ObjectContext, WrittenObjects } from "../compile/objects.js";
-import { API_SERVER_DEFAULTS } from "../defaults.js";
-import { durationUs } from "../scalars.js";
-import type { ControlPlaneInput } from "../schema/control-plane.js";
-import { assumeFact } from "./facts.js";
-import { kubeVipApiTimers } from "./kube-vip.js";
+import { durationText } from "../../base/units/duration-text.ts";
+import { formatDuration } from "../../base/units/time.ts";
+import type { ObjectContext, WrittenObjects } from "../compile/objects.ts";
+import { API_SERVER_DEFAULTS } from "../defaults.ts";
+import { durationUs } from "../scalars.ts";
+import type { ControlPlaneInput } from "../schema/control-plane.ts";
+import { assumeFact } from "./facts.ts";
+import { kubeVipApiTimers } from "./kube-vip.ts";
 
 /** A shorter time than the default changes nothing, because the clients must still notice their dead connections. */
 export function withApiAddressTimer(

@@ -13,25 +13,25 @@
  * the operator owns PostgreSQL's `archive_command`, so a `pointInTime` of any backup needs the Cluster's archive.
  */
 
-import { selects } from "../../base/failures/failure-selectors.js";
-import { copyKey, storeKey } from "../../base/metrics/settings.js";
-import { formatDuration, type Micros } from "../../base/units/time.js";
-import { nameText } from "../../base/words.js";
-import type { ApplicationModel, BackupModel } from "../../cluster/applications/rules/model.js";
-import { storeOf } from "../../cluster/applications/rules/places.js";
-import { damagesOf } from "../../cluster/model/failures.js";
-import type { Model } from "../../cluster/model/model.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { addAssumption, DECIDING, KEY } from "../assumptions.js";
-import { type ObjectContext, type WrittenObjects, withoutInlineMarker } from "../compile/objects.js";
-import { selectorsOf } from "../objectives.js";
-import { shownPath } from "../paths.js";
-import { fullReference } from "../scalars.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { addProblem, type Place, placeBelow } from "../shape.js";
-import { copiesShownFor, type ShownBackup, type ShownCopies } from "./cloudnativepg-copies.js";
-import { resourcesOf } from "./replica-clusters.js";
-import type { Timer } from "./timers.js";
+import { selects } from "../../base/failures/failure-selectors.ts";
+import { copyKey, storeKey } from "../../base/metrics/settings.ts";
+import { formatDuration, type Micros } from "../../base/units/time.ts";
+import { nameText } from "../../base/words.ts";
+import type { ApplicationModel, BackupModel } from "../../cluster/applications/rules/model.ts";
+import { storeOf } from "../../cluster/applications/rules/places.ts";
+import { damagesOf } from "../../cluster/model/failures.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { addAssumption, DECIDING, KEY } from "../assumptions.ts";
+import { type ObjectContext, type WrittenObjects, withoutInlineMarker } from "../compile/objects.ts";
+import { selectorsOf } from "../objectives.ts";
+import { shownPath } from "../paths.ts";
+import { fullReference } from "../scalars.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { addProblem, type Place, placeBelow } from "../shape.ts";
+import { copiesShownFor, type ShownBackup, type ShownCopies } from "./cloudnativepg-copies.ts";
+import { resourcesOf } from "./replica-clusters.ts";
+import type { Timer } from "./timers.ts";
 
 interface StoreContext extends Pick<ObjectContext, "problems" | "settingLines"> {
   readonly of: string;

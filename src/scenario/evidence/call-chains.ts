@@ -1,8 +1,8 @@
 /** Follows inferred calls from the *front ends*, which are the workloads at which requests arrive, and breaks their cycles. */
 
-import type { Service } from "../../kube/api/services.js";
-import type { WorkloadObject } from "../../kube/api/workloads.js";
-import type { ServiceGraph } from "./service-graph.js";
+import type { Service } from "../../kube/api/services.ts";
+import type { WorkloadObject } from "../../kube/api/workloads.ts";
+import type { ServiceGraph } from "./service-graph.ts";
 
 interface Edge {
   readonly from: WorkloadObject;

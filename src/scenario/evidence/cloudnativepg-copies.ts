@@ -21,19 +21,19 @@ import {
   type Micros,
   parseGoDuration,
   SECOND,
-} from "../../base/units/time.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { groupOf } from "../../kube/read/api-groups.js";
-import { itemsOf } from "../../kube/read/api-rules/rule.js";
-import { type CronInterval, type CronSchedule, parseCron } from "../../kube/read/cron.js";
-import { cronMinutes } from "../../kube/read/cron-times.js";
-import type { Field } from "../../kube/read/field.js";
-import { isReplicaCluster } from "../../kube/read/operators/cloudnativepg.js";
-import { namespaceOf } from "../../kube/read/operators/custom-resources.js";
-import type { PodConfiguration } from "../../kube/read/pod-configuration.js";
-import { effectOf } from "../../kube/read/unmodelled.js";
-import { nameIn, type RawManifest, textIn } from "./manifests.js";
-import type { Timer } from "./timers.js";
+} from "../../base/units/time.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { groupOf } from "../../kube/read/api-groups.ts";
+import { itemsOf } from "../../kube/read/api-rules/rule.ts";
+import { type CronInterval, type CronSchedule, parseCron } from "../../kube/read/cron.ts";
+import { cronMinutes } from "../../kube/read/cron-times.ts";
+import type { Field } from "../../kube/read/field.ts";
+import { isReplicaCluster } from "../../kube/read/operators/cloudnativepg.ts";
+import { namespaceOf } from "../../kube/read/operators/custom-resources.ts";
+import type { PodConfiguration } from "../../kube/read/pod-configuration.ts";
+import { effectOf } from "../../kube/read/unmodelled.ts";
+import { nameIn, type RawManifest, textIn } from "./manifests.ts";
+import type { Timer } from "./timers.ts";
 
 export interface ShownCopies {
   readonly cluster: Field;

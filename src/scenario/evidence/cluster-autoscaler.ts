@@ -5,29 +5,29 @@
  *
  * For example, `--max-nodes-total=3` becomes `maxNodesTotal: 3`, whereas `--new-pod-scale-up-delay=5m` is such a doubt.
  */
-import { sumOf } from "../../base/units/lists.js";
-import { isDeepEqual, valueAt } from "../../base/units/plain-data.js";
-import { formatDuration, parseCompactDuration } from "../../base/units/time.js";
-import { listText, nameText } from "../../base/words.js";
-import { EXPENDABLE_PRIORITY_CUTOFF } from "../../cluster/autoscaling/rules/cluster-autoscaler/scale-up.js";
-import type { HiddenDependency } from "../../cluster/model/dependencies.js";
+import { sumOf } from "../../base/units/lists.ts";
+import { isDeepEqual, valueAt } from "../../base/units/plain-data.ts";
+import { formatDuration, parseCompactDuration } from "../../base/units/time.ts";
+import { listText, nameText } from "../../base/words.ts";
+import { EXPENDABLE_PRIORITY_CUTOFF } from "../../cluster/autoscaling/rules/cluster-autoscaler/scale-up.ts";
+import type { HiddenDependency } from "../../cluster/model/dependencies.ts";
 import {
   AUTOSCALER_FIELD_FLAGS,
   AUTOSCALER_RESTRICTIONS,
   type AutoscalerFlag,
   autoscalerFlags,
   isClusterAutoscalerImage,
-} from "../../kube/read/autoscaler-flags.js";
-import { topLevelObjects } from "../../kube/rules/snapshot/workloads.js";
-import { isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.js";
-import { addAssumption, KEY } from "../assumptions.js";
-import { type NodesInput, poolsOf } from "../compile/autoscaling.js";
-import type { ObjectContext, WrittenObjects } from "../compile/objects.js";
-import { bytesOf } from "../scalars.js";
-import { nodeAutoscaler } from "../schema/autoscaling.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { addProblem, placeBelow } from "../shape.js";
-import type { Evidence } from "./hosts.js";
+} from "../../kube/read/autoscaler-flags.ts";
+import { topLevelObjects } from "../../kube/rules/snapshot/workloads.ts";
+import { isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.ts";
+import { addAssumption, KEY } from "../assumptions.ts";
+import { type NodesInput, poolsOf } from "../compile/autoscaling.ts";
+import type { ObjectContext, WrittenObjects } from "../compile/objects.ts";
+import { bytesOf } from "../scalars.ts";
+import { nodeAutoscaler } from "../schema/autoscaling.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { addProblem, placeBelow } from "../shape.ts";
+import type { Evidence } from "./hosts.ts";
 
 type FieldFlag = keyof typeof AUTOSCALER_FIELD_FLAGS;
 

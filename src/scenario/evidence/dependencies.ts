@@ -3,33 +3,33 @@
  * those that it can (assessment/doubts/table.ts). Any other is reported if a run lost what it needs.
  */
 
-import { YEAR } from "../../base/units/time.js";
-import { nameText } from "../../base/words.js";
-import type { HiddenDependency } from "../../cluster/model/dependencies.js";
-import type { Model } from "../../cluster/model/model.js";
-import { workloadsBehind } from "../../cluster/model/request-rates.js";
-import { isMultiplexed, type Service } from "../../kube/api/services.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { FoundApplications } from "../applications/find.js";
-import type { WrittenObjects } from "../compile/objects.js";
-import { servicesWithoutEndpoints } from "../compile/unreachable-ports.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { registries, secretStores, storageServers, targetRegistration } from "./add-ons.js";
-import { shortestChains } from "./call-chains.js";
-import { unsimulatedAutoscalerFlags } from "./cluster-autoscaler.js";
-import { ciliumGateways, egressIps, forwardProxies, meshGateways, natGateways } from "./egress.js";
-import { type Evidence, hostResolver } from "./hosts.js";
-import { inferCalls, runs, withEntries } from "./infer-calls.js";
-import { unlistedControllers } from "./ingress.js";
-import { initWaits } from "./init-waits.js";
-import { cacheOf } from "./jvm-cache.js";
-import { leaseWebhooks } from "./lease-webhooks.js";
-import { clusterAddresses, entrances } from "./network.js";
-import { earlyProxies } from "./pod-proxies.js";
-import { unsimulatedAddresses } from "./service-addresses.js";
-import { nameOf, serviceGraph } from "./service-graph.js";
-import { strayEndpoints } from "./stray-endpoints.js";
-import { doubtfulResolvers } from "./unfound-services.js";
+import { YEAR } from "../../base/units/time.ts";
+import { nameText } from "../../base/words.ts";
+import type { HiddenDependency } from "../../cluster/model/dependencies.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { workloadsBehind } from "../../cluster/model/request-rates.ts";
+import { isMultiplexed, type Service } from "../../kube/api/services.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { FoundApplications } from "../applications/find.ts";
+import type { WrittenObjects } from "../compile/objects.ts";
+import { servicesWithoutEndpoints } from "../compile/unreachable-ports.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { registries, secretStores, storageServers, targetRegistration } from "./add-ons.ts";
+import { shortestChains } from "./call-chains.ts";
+import { unsimulatedAutoscalerFlags } from "./cluster-autoscaler.ts";
+import { ciliumGateways, egressIps, forwardProxies, meshGateways, natGateways } from "./egress.ts";
+import { type Evidence, hostResolver } from "./hosts.ts";
+import { inferCalls, runs, withEntries } from "./infer-calls.ts";
+import { unlistedControllers } from "./ingress.ts";
+import { initWaits } from "./init-waits.ts";
+import { cacheOf } from "./jvm-cache.ts";
+import { leaseWebhooks } from "./lease-webhooks.ts";
+import { clusterAddresses, entrances } from "./network.ts";
+import { earlyProxies } from "./pod-proxies.ts";
+import { unsimulatedAddresses } from "./service-addresses.ts";
+import { nameOf, serviceGraph } from "./service-graph.ts";
+import { strayEndpoints } from "./stray-endpoints.ts";
+import { doubtfulResolvers } from "./unfound-services.ts";
 
 const FINDERS = [
   clusterAddresses,

@@ -1,16 +1,16 @@
 /** Finds the gateways and proxies through which calls leave a cluster. */
-import { namePattern } from "../../base/name-pattern.js";
-import { sortTexts } from "../../base/units/lists.js";
-import { listText, nameText } from "../../base/words.js";
-import type { HiddenDependency } from "../../cluster/model/dependencies.js";
-import type { Service } from "../../kube/api/services.js";
-import type { WorkloadObject } from "../../kube/api/workloads.js";
-import { itemsOf } from "../../kube/read/api-rules/rule.js";
-import type { Field } from "../../kube/read/field.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { dependenciesOn, type Evidence, nodeHost } from "./hosts.js";
-import { manifestsOf, nameIn, selectorIn, textIn } from "./manifests.js";
-import { nameOf } from "./service-graph.js";
+import { namePattern } from "../../base/name-pattern.ts";
+import { sortTexts } from "../../base/units/lists.ts";
+import { listText, nameText } from "../../base/words.ts";
+import type { HiddenDependency } from "../../cluster/model/dependencies.ts";
+import type { Service } from "../../kube/api/services.ts";
+import type { WorkloadObject } from "../../kube/api/workloads.ts";
+import { itemsOf } from "../../kube/read/api-rules/rule.ts";
+import type { Field } from "../../kube/read/field.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { dependenciesOn, type Evidence, nodeHost } from "./hosts.ts";
+import { manifestsOf, nameIn, selectorIn, textIn } from "./manifests.ts";
+import { nameOf } from "./service-graph.ts";
 
 const CLUSTER_HOST = /\.svc(?:\.|$)/;
 const PRIVATE_HOST = /\.(?:internal|local|(?:rds|cache|docdb|vpce)\.amazonaws\.com)\.?$/;

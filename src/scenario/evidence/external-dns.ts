@@ -1,5 +1,5 @@
 /** Reads the annotations of external-dns. */
-import type { Labels } from "../../kube/api/metadata.js";
+import type { Labels } from "../../kube/api/metadata.ts";
 
 /**
  * The default prefix since 0.22.0, and the one before (source/annotations/annotations.go). A controller reads only one.

@@ -7,16 +7,16 @@
  *
  * For example, `db-1.abc.eu-west-1.rds.amazonaws.com` follows the failover of `rds-multi-az`, but not that of `aurora`.
  */
-import { parseNamespacedName, withNamespace } from "../../base/metrics/subject.js";
-import { type ManagedEndpoint, managedEndpointOf } from "../../kube/read/managed-endpoints.js";
-import { namespaceOf } from "../../kube/read/operators/custom-resources.js";
-import type { ObjectContext } from "../compile/objects.js";
-import { EXTERNAL_PRESETS } from "../external/presets.js";
-import type { ExternalInput } from "../schema/external.js";
-import { addProblem } from "../shape.js";
-import { assumeFact } from "./facts.js";
-import { type Callers, callersOf } from "./jvm-cache.js";
-import { nameIn, textIn } from "./manifests.js";
+import { parseNamespacedName, withNamespace } from "../../base/metrics/subject.ts";
+import { type ManagedEndpoint, managedEndpointOf } from "../../kube/read/managed-endpoints.ts";
+import { namespaceOf } from "../../kube/read/operators/custom-resources.ts";
+import type { ObjectContext } from "../compile/objects.ts";
+import { EXTERNAL_PRESETS } from "../external/presets.ts";
+import type { ExternalInput } from "../schema/external.ts";
+import { addProblem } from "../shape.ts";
+import { assumeFact } from "./facts.ts";
+import { type Callers, callersOf } from "./jvm-cache.ts";
+import { nameIn, textIn } from "./manifests.ts";
 
 /** The name of a Service that is meant for reads, such as `db-ro`. */
 const FOR_READS = /(?:^|-)(?:r|ro|reads?|readers?|readonly|replicas?)(?:-|$)/;

@@ -2,9 +2,9 @@
  * A fact is something that the manifests show and that the scenario does not state, such as an ingress controller in front
  * of a Service. The compiler simulates it by default, and lists it as an assumption with the field that overrides it.
  */
-import type { SimplificationName } from "../../base/simplification-names.js";
-import type { ObjectContext, WrittenObjects } from "../compile/objects.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
+import type { SimplificationName } from "../../base/simplification-names.ts";
+import type { ObjectContext, WrittenObjects } from "../compile/objects.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
 
 /** The compiler's input, to which each fact adds what the user could have written. */
 export interface Completed {

@@ -1,14 +1,14 @@
 /** Resolves an address in a manifest to the node or the workloads that answer it. */
-import { listText, nameText, subjectText } from "../../base/words.js";
-import type { HiddenDependency } from "../../cluster/model/dependencies.js";
-import type { Model } from "../../cluster/model/model.js";
-import { itemsOf } from "../../kube/read/api-rules/rule.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { WrittenObjects } from "../compile/objects.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { externalDnsNames } from "./external-dns.js";
-import { manifestsOf, nameIn, textIn } from "./manifests.js";
-import { nameOf, type ServiceGraph } from "./service-graph.js";
+import { listText, nameText, subjectText } from "../../base/words.ts";
+import type { HiddenDependency } from "../../cluster/model/dependencies.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import { itemsOf } from "../../kube/read/api-rules/rule.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { WrittenObjects } from "../compile/objects.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { externalDnsNames } from "./external-dns.ts";
+import { manifestsOf, nameIn, textIn } from "./manifests.ts";
+import { nameOf, type ServiceGraph } from "./service-graph.ts";
 
 export interface Evidence extends WrittenObjects {
   readonly spec: ScenarioSpec;

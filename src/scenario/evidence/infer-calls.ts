@@ -1,14 +1,14 @@
 /** Infers the calls between workloads from the Services that their containers are configured with. */
 
-import type { Service } from "../../kube/api/services.js";
-import type { WorkloadObject } from "../../kube/api/workloads.js";
-import type { Setting } from "../../kube/read/pod-configuration.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { dataStoreKind, imageName } from "../applications/data-stores.js";
-import { keyOfAny } from "../applications/workloads.js";
-import { type Address, addressesIn } from "./addresses.js";
-import { withoutCycles } from "./call-chains.js";
-import { nameOf, type ServiceGraph } from "./service-graph.js";
+import type { Service } from "../../kube/api/services.ts";
+import type { WorkloadObject } from "../../kube/api/workloads.ts";
+import type { Setting } from "../../kube/read/pod-configuration.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { dataStoreKind, imageName } from "../applications/data-stores.ts";
+import { keyOfAny } from "../applications/workloads.ts";
+import { type Address, addressesIn } from "./addresses.ts";
+import { withoutCycles } from "./call-chains.ts";
+import { nameOf, type ServiceGraph } from "./service-graph.ts";
 
 export interface InferredCall {
   readonly from: WorkloadObject;

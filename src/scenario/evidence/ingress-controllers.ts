@@ -1,14 +1,14 @@
 /** Recognises the proxies that implement Ingresses and Gateways, and says which of them serves a route. */
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { RouteObject } from "../../kube/api/routes.js";
-import { compileMatchLabels } from "../../kube/api/selectors.js";
-import type { WorkloadObject } from "../../kube/api/workloads.js";
-import type { ProviderName } from "../../kube/providers/table.js";
-import type { PodConfiguration } from "../../kube/read/pod-configuration.js";
-import type { Exposure } from "../../kube/rules/exposure.js";
-import { topControllers } from "../../kube/rules/snapshot/workloads.js";
-import { isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.js";
-import type { EntryPointInput } from "../schema/entry-points.js";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { RouteObject } from "../../kube/api/routes.ts";
+import { compileMatchLabels } from "../../kube/api/selectors.ts";
+import type { WorkloadObject } from "../../kube/api/workloads.ts";
+import type { ProviderName } from "../../kube/providers/table.ts";
+import type { PodConfiguration } from "../../kube/read/pod-configuration.ts";
+import type { Exposure } from "../../kube/rules/exposure.ts";
+import { topControllers } from "../../kube/rules/snapshot/workloads.ts";
+import { isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.ts";
+import type { EntryPointInput } from "../schema/entry-points.ts";
 
 /** The images of each product, by the word with which the name or the controller of a class names it. */
 const IMAGES: Readonly<Record<string, RegExp>> = {

@@ -1,22 +1,22 @@
 /** Puts the ingress controllers that the manifests show on the path of the users, or makes them a doubt. */
-import { withNamespace } from "../../base/metrics/subject.js";
-import { nameText } from "../../base/words.js";
-import type { HiddenDependency } from "../../cluster/model/dependencies.js";
-import type { WorkloadObject } from "../../kube/api/workloads.js";
-import { asksForCloud, type Exposure, exposures, routesOf } from "../../kube/rules/exposure.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { ObjectContext, WrittenObjects } from "../compile/objects.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { assumeFact, type Completed } from "./facts.js";
-import { dependenciesOn, type Evidence, podsHost } from "./hosts.js";
+import { withNamespace } from "../../base/metrics/subject.ts";
+import { nameText } from "../../base/words.ts";
+import type { HiddenDependency } from "../../cluster/model/dependencies.ts";
+import type { WorkloadObject } from "../../kube/api/workloads.ts";
+import { asksForCloud, type Exposure, exposures, routesOf } from "../../kube/rules/exposure.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { ObjectContext, WrittenObjects } from "../compile/objects.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { assumeFact, type Completed } from "./facts.ts";
+import { dependenciesOn, type Evidence, podsHost } from "./hosts.ts";
 import {
   ingressControllers,
   ingressEntryPoint,
   routingProxies,
   selects,
   serversOf,
-} from "./ingress-controllers.js";
-import { nameOf } from "./service-graph.js";
+} from "./ingress-controllers.ts";
+import { nameOf } from "./service-graph.ts";
 
 /** Adds an entry point for each controller that is the only way to a Service with users. */
 export function withIngressControllers(given: Completed, context: ObjectContext): Completed {

@@ -7,16 +7,16 @@
  *
  * For example, `until nc -z hints 8080; do sleep 2; done` waits, whereas `for i in 1 2 3; do nc -z hints 8080; done; true` does not.
  */
-import { nameText } from "../../base/words.js";
-import type { HiddenDependency } from "../../cluster/model/dependencies.js";
-import type { Service } from "../../kube/api/services.js";
-import type { WorkloadObject } from "../../kube/api/workloads.js";
-import type { PodConfiguration } from "../../kube/read/pod-configuration.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { addressesIn } from "./addresses.js";
-import type { Evidence } from "./hosts.js";
-import { type InitWait, namedWaitsOf } from "./named-services.js";
-import { nameOf, type ServiceGraph } from "./service-graph.js";
+import { nameText } from "../../base/words.ts";
+import type { HiddenDependency } from "../../cluster/model/dependencies.ts";
+import type { Service } from "../../kube/api/services.ts";
+import type { WorkloadObject } from "../../kube/api/workloads.ts";
+import type { PodConfiguration } from "../../kube/read/pod-configuration.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { addressesIn } from "./addresses.ts";
+import type { Evidence } from "./hosts.ts";
+import { type InitWait, namedWaitsOf } from "./named-services.ts";
+import { nameOf, type ServiceGraph } from "./service-graph.ts";
 
 /** The programs with which scripts probe a Service. Bitnami's scripts have functions such as `postgresql_remote_execute`. */
 const CLIENT =

@@ -1,16 +1,16 @@
 /** Lets the DNS cache of a JVM decide how long callers keep the old address of an external service. */
-import { withNamespace } from "../../base/metrics/subject.js";
-import { SECOND, YEAR } from "../../base/units/time.js";
-import { subjectText } from "../../base/words.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { PodConfiguration } from "../../kube/read/pod-configuration.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { WrittenObjects } from "../compile/objects.js";
-import { EXTERNAL_PRESETS } from "../external/presets.js";
-import { durationUs } from "../scalars.js";
-import type { ExternalInput } from "../schema/external.js";
-import { type Timer, type TimerContext, warnOfOptimism, withTimer } from "./timers.js";
+import { withNamespace } from "../../base/metrics/subject.ts";
+import { SECOND, YEAR } from "../../base/units/time.ts";
+import { subjectText } from "../../base/words.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { PodConfiguration } from "../../kube/read/pod-configuration.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { WrittenObjects } from "../compile/objects.ts";
+import { EXTERNAL_PRESETS } from "../external/presets.ts";
+import { durationUs } from "../scalars.ts";
+import type { ExternalInput } from "../schema/external.ts";
+import { type Timer, type TimerContext, warnOfOptimism, withTimer } from "./timers.ts";
 
 export interface Callers {
   readonly loaded: WrittenObjects;

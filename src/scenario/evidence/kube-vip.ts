@@ -8,19 +8,19 @@
  *
  * Sources in github.com/kube-vip/kube-vip: pkg/manager/worker (the modes) and pkg/services/watch_services.go (the classes).
  */
-import { type Micros, SECOND, YEAR } from "../../base/units/time.js";
-import { subjectText } from "../../base/words.js";
-import { daemonNodes } from "../../cluster/model/daemon-nodes.js";
-import { isKubeVipImage, KUBE_VIP_FLAGS } from "../../kube/api/kube-vip.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { Service } from "../../kube/api/services.js";
-import { flagValue } from "../../kube/read/command-flags.js";
-import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { TopologyNode } from "../../topology/topology.js";
-import type { WrittenObjects } from "../compile/objects.js";
-import type { AddressLease, Announcement } from "./announcement.js";
-import { timerUs } from "./manifests.js";
-import type { Timer } from "./timers.js";
+import { type Micros, SECOND, YEAR } from "../../base/units/time.ts";
+import { subjectText } from "../../base/words.ts";
+import { daemonNodes } from "../../cluster/model/daemon-nodes.ts";
+import { isKubeVipImage, KUBE_VIP_FLAGS } from "../../kube/api/kube-vip.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { Service } from "../../kube/api/services.ts";
+import { flagValue } from "../../kube/read/command-flags.ts";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { TopologyNode } from "../../topology/topology.ts";
+import type { WrittenObjects } from "../compile/objects.ts";
+import type { AddressLease, Announcement } from "./announcement.ts";
+import { timerUs } from "./manifests.ts";
+import type { Timer } from "./timers.ts";
 
 type Variable = keyof typeof KUBE_VIP_FLAGS;
 type Manifests = Pick<WrittenObjects, "objects" | "configuration">;

@@ -1,16 +1,16 @@
 /** Reads kubeadm's ClusterConfiguration: the address of the API, and the timers that decide when pods leave a lost node. */
 
-import { durationText } from "../../base/units/duration-text.js";
-import { SECOND } from "../../base/units/time.js";
-import type { Field } from "../../kube/read/field.js";
-import { defaultTolerations } from "../compile/control-plane.js";
-import type { ObjectContext, WrittenObjects } from "../compile/objects.js";
-import type { ControlPlaneInput } from "../schema/control-plane.js";
-import { placeBelow } from "../shape.js";
-import { assumeFact } from "./facts.js";
-import { hostIn, nodeResolver } from "./hosts.js";
-import { manifestsOf, nameIn, textIn, timerUs } from "./manifests.js";
-import { type Timer, type TimerContext, warnOfOptimism, withTimer } from "./timers.js";
+import { durationText } from "../../base/units/duration-text.ts";
+import { SECOND } from "../../base/units/time.ts";
+import type { Field } from "../../kube/read/field.ts";
+import { defaultTolerations } from "../compile/control-plane.ts";
+import type { ObjectContext, WrittenObjects } from "../compile/objects.ts";
+import type { ControlPlaneInput } from "../schema/control-plane.ts";
+import { placeBelow } from "../shape.ts";
+import { assumeFact } from "./facts.ts";
+import { hostIn, nodeResolver } from "./hosts.ts";
+import { manifestsOf, nameIn, textIn, timerUs } from "./manifests.ts";
+import { type Timer, type TimerContext, warnOfOptimism, withTimer } from "./timers.ts";
 
 /** Without a load balancer in front of the API servers, kubeadm's endpoint is the address of the first node. */
 export function withKubeadmEndpoint(

@@ -1,9 +1,9 @@
 /** The renewals of Leases are computed instead of written, so no webhook is called for them. */
-import type { HiddenDependency } from "../../cluster/model/dependencies.js";
-import { calledWebhooks } from "../../kube/rules/pod-webhooks.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { Evidence } from "./hosts.js";
-import { nameOf } from "./service-graph.js";
+import type { HiddenDependency } from "../../cluster/model/dependencies.ts";
+import { calledWebhooks } from "../../kube/rules/pod-webhooks.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { Evidence } from "./hosts.ts";
+import { nameOf } from "./service-graph.ts";
 
 /** They hold the heartbeats of the nodes, and the Leases of the scheduler and the controller manager. */
 const LEASE_NAMESPACES = ["kube-node-lease", "kube-system"];

@@ -1,10 +1,10 @@
 /** Finds the Lease with which kube-vip or Cilium elects the node that holds the address of a Service. */
-import { SECOND } from "../../base/units/time.js";
-import type { EntryPointModel } from "../../cluster/entry-points/rules/model.js";
-import type { WrittenObjects } from "../compile/objects.js";
-import type { AddressLease } from "./announcement.js";
-import { kubeVipLeases } from "./kube-vip.js";
-import { manifestsOf, nameIn, textIn, timerUs } from "./manifests.js";
+import { SECOND } from "../../base/units/time.ts";
+import type { EntryPointModel } from "../../cluster/entry-points/rules/model.ts";
+import type { WrittenObjects } from "../compile/objects.ts";
+import type { AddressLease } from "./announcement.ts";
+import { kubeVipLeases } from "./kube-vip.ts";
+import { manifestsOf, nameIn, textIn, timerUs } from "./manifests.ts";
 
 export function addressLease(written: WrittenObjects): AddressLease | undefined {
   return ciliumLease(written) ?? kubeVipLeases(written).sort((a, b) => b.durationUs - a.durationUs)[0];

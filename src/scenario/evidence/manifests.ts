@@ -1,10 +1,10 @@
 /** Reads the settings of add-ons, for which the simulation's objects have no fields. Values of the wrong type count as absent. */
 
-import { type Micros, parseCompactDuration, SECOND } from "../../base/units/time.js";
-import { compileLabelSelector } from "../../kube/api/selectors.js";
-import { groupOf } from "../../kube/read/api-groups.js";
-import type { Field } from "../../kube/read/field.js";
-import { readLabelSelector } from "../../kube/read/kinds/metadata.js";
+import { type Micros, parseCompactDuration, SECOND } from "../../base/units/time.ts";
+import { compileLabelSelector } from "../../kube/api/selectors.ts";
+import { groupOf } from "../../kube/read/api-groups.ts";
+import type { Field } from "../../kube/read/field.ts";
+import { readLabelSelector } from "../../kube/read/kinds/metadata.ts";
 
 const KINDS = {
   BFDProfile: "metallb.io",

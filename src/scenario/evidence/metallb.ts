@@ -10,18 +10,18 @@
  * Sources in github.com/metallb/metallb: controller/service.go and internal/allocator/allocator.go (the pool),
  * internal/config/config.go (the advertisements), and `ShouldAnnounce` in speaker/ (the nodes).
  */
-import { listText } from "../../base/words.js";
-import { readRange } from "../../cluster/container-network/rules/addresses/range.js";
-import { daemonNodes } from "../../cluster/model/daemon-nodes.js";
-import type { Labels } from "../../kube/api/metadata.js";
-import type { Service } from "../../kube/api/services.js";
-import { LABEL_EXCLUDE_FROM_BALANCERS } from "../../kube/api/well-known.js";
-import { itemsOf } from "../../kube/read/api-rules/rule.js";
-import type { Field } from "../../kube/read/field.js";
-import type { TopologyNode } from "../../topology/topology.js";
-import type { WrittenObjects } from "../compile/objects.js";
-import type { Announcement } from "./announcement.js";
-import { manifestsOf, nameIn, selectorIn, textIn } from "./manifests.js";
+import { listText } from "../../base/words.ts";
+import { readRange } from "../../cluster/container-network/rules/addresses/range.ts";
+import { daemonNodes } from "../../cluster/model/daemon-nodes.ts";
+import type { Labels } from "../../kube/api/metadata.ts";
+import type { Service } from "../../kube/api/services.ts";
+import { LABEL_EXCLUDE_FROM_BALANCERS } from "../../kube/api/well-known.ts";
+import { itemsOf } from "../../kube/read/api-rules/rule.ts";
+import type { Field } from "../../kube/read/field.ts";
+import type { TopologyNode } from "../../topology/topology.ts";
+import type { WrittenObjects } from "../compile/objects.ts";
+import type { Announcement } from "./announcement.ts";
+import { manifestsOf, nameIn, selectorIn, textIn } from "./manifests.ts";
 
 interface AddressPool {
   readonly name: string;

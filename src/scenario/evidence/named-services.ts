@@ -7,12 +7,12 @@
  * For example, the variable `DB_URL=postgres://app:s3cret@db/shop` becomes the line `DB_URL=db.default.svc`. The same calls
  * are inferred from these lines as from the settings. An init container that waits for a Service (init-waits.ts) has a line too.
  */
-import { mappingAt, textAt } from "../../base/units/plain-data.js";
-import type { Service } from "../../kube/api/services.js";
-import { ANNOTATION_NAMED_SERVICES } from "../../kube/api/well-known.js";
-import type { WorkloadObject } from "../../kube/api/workloads.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import type { PodConfiguration, Setting } from "../../kube/read/pod-configuration.js";
+import { mappingAt, textAt } from "../../base/units/plain-data.ts";
+import type { Service } from "../../kube/api/services.ts";
+import { ANNOTATION_NAMED_SERVICES } from "../../kube/api/well-known.ts";
+import type { WorkloadObject } from "../../kube/api/workloads.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import type { PodConfiguration, Setting } from "../../kube/read/pod-configuration.ts";
 
 interface NamingSetting {
   readonly from: WorkloadObject;

@@ -8,8 +8,8 @@
  * target is `db`. Both provide it.
  */
 
-import type { Field } from "../../kube/read/field.js";
-import { nameIn, type RawManifest, textIn } from "./manifests.js";
+import type { Field } from "../../kube/read/field.ts";
+import { nameIn, type RawManifest, textIn } from "./manifests.ts";
 
 export interface NeededObject {
   readonly kind: string;

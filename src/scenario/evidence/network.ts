@@ -1,18 +1,18 @@
 /** Finds the single nodes, zones and proxies on the paths into and within a cluster. */
 
-import { nameText } from "../../base/words.js";
-import type { HiddenDependency } from "../../cluster/model/dependencies.js";
-import { itemsOf } from "../../kube/read/api-rules/rule.js";
-import { PLACEHOLDER } from "../../kube/read/reduce/allowed-annotations.js";
-import { exposures } from "../../kube/rules/exposure.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { externalDnsNames } from "./external-dns.js";
-import { dependenciesOn, type Evidence } from "./hosts.js";
-import { runs } from "./infer-calls.js";
-import { routingProxies } from "./ingress-controllers.js";
-import { kubeadmEndpoints } from "./kubeadm.js";
-import { manifestsOf, nameIn, textIn } from "./manifests.js";
-import { nameOf } from "./service-graph.js";
+import { nameText } from "../../base/words.ts";
+import type { HiddenDependency } from "../../cluster/model/dependencies.ts";
+import { itemsOf } from "../../kube/read/api-rules/rule.ts";
+import { PLACEHOLDER } from "../../kube/read/reduce/allowed-annotations.ts";
+import { exposures } from "../../kube/rules/exposure.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { externalDnsNames } from "./external-dns.ts";
+import { dependenciesOn, type Evidence } from "./hosts.ts";
+import { runs } from "./infer-calls.ts";
+import { routingProxies } from "./ingress-controllers.ts";
+import { kubeadmEndpoints } from "./kubeadm.ts";
+import { manifestsOf, nameIn, textIn } from "./manifests.ts";
+import { nameOf } from "./service-graph.ts";
 
 /** The addresses in well-known ConfigMaps. k3s and RKE2 have none, because their agents learn all servers. */
 const CONFIGURED = [

@@ -1,12 +1,12 @@
 /** Finds the proxies that stop before the application in their pod. Each container is signalled after its own hook. */
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { nameText } from "../../base/words.js";
-import type { HiddenDependency } from "../../cluster/model/dependencies.js";
-import type { Container } from "../../kube/api/containers.js";
-import { preStopSeconds } from "../../kube/api/pods.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { Evidence } from "./hosts.js";
-import { timerUs } from "./manifests.js";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { nameText } from "../../base/words.ts";
+import type { HiddenDependency } from "../../cluster/model/dependencies.ts";
+import type { Container } from "../../kube/api/containers.ts";
+import { preStopSeconds } from "../../kube/api/pods.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { Evidence } from "./hosts.ts";
+import { timerUs } from "./manifests.ts";
 
 /** Requests pass through these programs, which accept no connection after their stop signal. */
 const PROXY =

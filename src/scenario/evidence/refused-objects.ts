@@ -7,13 +7,13 @@
  * For example, the standby's overlay gives `web` the variable `PORT: 8080` without quotes. `kubectl apply` fails there.
  */
 
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { checkObject } from "../../kube/read/api-rules/check.js";
-import type { Field } from "../../kube/read/field.js";
-import { routedServices } from "../../kube/rules/routed-services.js";
-import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { textIn } from "./manifests.js";
-import type { NeededObject, ProvidedObjects } from "./needed-objects.js";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { checkObject } from "../../kube/read/api-rules/check.ts";
+import type { Field } from "../../kube/read/field.ts";
+import { routedServices } from "../../kube/rules/routed-services.ts";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { textIn } from "./manifests.ts";
+import type { NeededObject, ProvidedObjects } from "./needed-objects.ts";
 
 /** An object that is refused, and a workload or a Service that does not work without it. */
 export interface RefusedObject {

@@ -8,26 +8,26 @@
  *
  * Source: docs/src/replica_cluster.md and wal_archiving.md of cloudnative-pg/cloudnative-pg.
  */
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { nameText } from "../../base/words.js";
-import type { AcrossClusters, ApplicationModel } from "../../cluster/applications/rules/model.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { Field } from "../../kube/read/field.js";
-import { isReplicaCluster } from "../../kube/read/operators/cloudnativepg.js";
-import { clusterNames } from "../../topology/topology.js";
-import type { DataContext } from "../compile/data-steps.js";
-import type { WrittenObjects } from "../compile/objects.js";
-import { addProblem } from "../shape.js";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import { type Micros, SECOND } from "../../base/units/time.ts";
+import { nameText } from "../../base/words.ts";
+import type { AcrossClusters, ApplicationModel } from "../../cluster/applications/rules/model.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { Field } from "../../kube/read/field.ts";
+import { isReplicaCluster } from "../../kube/read/operators/cloudnativepg.ts";
+import { clusterNames } from "../../topology/topology.ts";
+import type { DataContext } from "../compile/data-steps.ts";
+import type { WrittenObjects } from "../compile/objects.ts";
+import { addProblem } from "../shape.ts";
 import {
   archivesLog,
   archiveTimeoutUs,
   clustersIn,
   sourceOf,
   storeOfCluster,
-} from "./cloudnativepg-copies.js";
-import { nameIn, textIn } from "./manifests.js";
-import { type Timer, type TimerContext, warnOfOptimism } from "./timers.js";
+} from "./cloudnativepg-copies.ts";
+import { nameIn, textIn } from "./manifests.ts";
+import { type Timer, type TimerContext, warnOfOptimism } from "./timers.ts";
 
 /** PostgreSQL's default `wal_segment_size`. */
 const SEGMENT_BYTES = 16 * 2 ** 20;

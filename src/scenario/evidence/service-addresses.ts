@@ -9,27 +9,27 @@
  * For example, an L2Advertisement selects the two nodes of centre a. The scenario is compiled as if it listed a `vrrp` entry
  * point on them, so no request enters while that centre is down.
  */
-import { present } from "../../base/assert.js";
-import { formatDuration } from "../../base/units/time.js";
-import { listText, nameText } from "../../base/words.js";
-import type { EntryPointModel } from "../../cluster/entry-points/rules/model.js";
-import type { HiddenDependency } from "../../cluster/model/dependencies.js";
-import type { TrafficModel } from "../../cluster/model/network.js";
-import type { Service } from "../../kube/api/services.js";
-import { type Exposure, exposures } from "../../kube/rules/exposure.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { clusterNames, clusterOfCentre, type Topology } from "../../topology/topology.js";
-import { compileEntryPoints } from "../compile/entry-points.js";
-import type { ObjectContext, WrittenObjects } from "../compile/objects.js";
-import type { EntryPointInput } from "../schema/entry-points.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { placeBelow } from "../shape.js";
-import type { Announcement } from "./announcement.js";
-import { assumeFact } from "./facts.js";
-import type { Evidence } from "./hosts.js";
-import { kubeVipAnnouncements } from "./kube-vip.js";
-import { metalLbAnnouncements } from "./metallb.js";
-import { withHolderTimers, withPeerTimers } from "./timers.js";
+import { present } from "../../base/assert.ts";
+import { formatDuration } from "../../base/units/time.ts";
+import { listText, nameText } from "../../base/words.ts";
+import type { EntryPointModel } from "../../cluster/entry-points/rules/model.ts";
+import type { HiddenDependency } from "../../cluster/model/dependencies.ts";
+import type { TrafficModel } from "../../cluster/model/network.ts";
+import type { Service } from "../../kube/api/services.ts";
+import { type Exposure, exposures } from "../../kube/rules/exposure.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { clusterNames, clusterOfCentre, type Topology } from "../../topology/topology.ts";
+import { compileEntryPoints } from "../compile/entry-points.ts";
+import type { ObjectContext, WrittenObjects } from "../compile/objects.ts";
+import type { EntryPointInput } from "../schema/entry-points.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { placeBelow } from "../shape.ts";
+import type { Announcement } from "./announcement.ts";
+import { assumeFact } from "./facts.ts";
+import type { Evidence } from "./hosts.ts";
+import { kubeVipAnnouncements } from "./kube-vip.ts";
+import { metalLbAnnouncements } from "./metallb.ts";
+import { withHolderTimers, withPeerTimers } from "./timers.ts";
 
 interface AddressSources {
   readonly spec: ScenarioSpec;

@@ -1,17 +1,17 @@
 /** The workloads behind each Service, and the applications that they form. */
-import type { Labels } from "../../kube/api/metadata.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { compileMatchLabels } from "../../kube/api/selectors.js";
-import type { Service } from "../../kube/api/services.js";
-import type { WorkloadObject } from "../../kube/api/workloads.js";
-import type { PodConfiguration, Setting } from "../../kube/read/pod-configuration.js";
-import { type ServiceClients, serviceClients } from "../../kube/rules/service-clients.js";
-import { topLevelObjects } from "../../kube/rules/snapshot/workloads.js";
-import { isWorkload, managedBy, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.js";
-import type { FoundApplications } from "../applications/find.js";
-import { keyOfAny } from "../applications/workloads.js";
-import type { ServiceLookup } from "./addresses.js";
-import { namedServicesOf } from "./named-services.js";
+import type { Labels } from "../../kube/api/metadata.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { compileMatchLabels } from "../../kube/api/selectors.ts";
+import type { Service } from "../../kube/api/services.ts";
+import type { WorkloadObject } from "../../kube/api/workloads.ts";
+import type { PodConfiguration, Setting } from "../../kube/read/pod-configuration.ts";
+import { type ServiceClients, serviceClients } from "../../kube/rules/service-clients.ts";
+import { topLevelObjects } from "../../kube/rules/snapshot/workloads.ts";
+import { isWorkload, managedBy, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.ts";
+import type { FoundApplications } from "../applications/find.ts";
+import { keyOfAny } from "../applications/workloads.ts";
+import type { ServiceLookup } from "./addresses.ts";
+import { namedServicesOf } from "./named-services.ts";
 
 export interface ServiceGraph {
   /** The running workloads that each Service selects. */

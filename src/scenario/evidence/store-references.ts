@@ -4,14 +4,14 @@
  * Most of them then only have no effect. A Pooler has no server, though its pods are simulated as serving. backups.ts reports
  * the store that is left without its ScheduledBackup. Strimzi's resources get their warning from the manifest reader.
  */
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { groupOf } from "../../kube/read/api-groups.js";
-import type { Field } from "../../kube/read/field.js";
-import { namespaceOf } from "../../kube/read/operators/custom-resources.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { addProblem } from "../shape.js";
-import { nameIn, type RawManifest, textIn } from "./manifests.js";
-import type { TimerContext } from "./timers.js";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { groupOf } from "../../kube/read/api-groups.ts";
+import type { Field } from "../../kube/read/field.ts";
+import { namespaceOf } from "../../kube/read/operators/custom-resources.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { addProblem } from "../shape.ts";
+import { nameIn, type RawManifest, textIn } from "./manifests.ts";
+import type { TimerContext } from "./timers.ts";
 
 interface Reference {
   readonly kinds: readonly string[];

@@ -5,17 +5,17 @@
  * With a numeric `targetPort`, such a pod is an endpoint, and refuses its share of the requests unless it listens without
  * declaring the port. With a named one it is no endpoint, which matters only once the other pods are lost.
  */
-import { listText, nameText } from "../../base/words.js";
-import type { HiddenDependency } from "../../cluster/model/dependencies.js";
-import type { PodSpec } from "../../kube/api/pods.js";
-import type { Service, ServicePort } from "../../kube/api/services.js";
-import type { WorkloadObject } from "../../kube/api/workloads.js";
-import { isManagedByOperator } from "../../kube/rules/operator-managed.js";
-import { isMetricsPort } from "../../kube/rules/service-clients.js";
-import { runningContainers, targetContainer } from "../../kube/rules/target-ports.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { Evidence } from "./hosts.js";
-import { nameOf } from "./service-graph.js";
+import { listText, nameText } from "../../base/words.ts";
+import type { HiddenDependency } from "../../cluster/model/dependencies.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
+import type { Service, ServicePort } from "../../kube/api/services.ts";
+import type { WorkloadObject } from "../../kube/api/workloads.ts";
+import { isManagedByOperator } from "../../kube/rules/operator-managed.ts";
+import { isMetricsPort } from "../../kube/rules/service-clients.ts";
+import { runningContainers, targetContainer } from "../../kube/rules/target-ports.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { Evidence } from "./hosts.ts";
+import { nameOf } from "./service-graph.ts";
 
 export function strayEndpoints({ model, graph }: Evidence): HiddenDependency[] {
   const requested = new Set(

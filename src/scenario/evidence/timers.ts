@@ -3,23 +3,23 @@
  * has precedence, but gets a warning where it is more optimistic than its manifests.
  */
 
-import { durationText } from "../../base/units/duration-text.js";
-import { formatDuration, MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
-import { listText } from "../../base/words.js";
-import { groupOf } from "../../kube/read/api-groups.js";
-import { itemsOf } from "../../kube/read/api-rules/rule.js";
-import type { Field } from "../../kube/read/field.js";
-import type { Topology } from "../../topology/topology.js";
-import { addAssumption, KEY } from "../assumptions.js";
-import type { ObjectContext, WrittenObjects } from "../compile/objects.js";
-import { ENTRY_POINT_DEFAULTS } from "../defaults.js";
-import { durationUs } from "../scalars.js";
-import type { EntryPointInput } from "../schema/entry-points.js";
-import { addProblem, placeBelow } from "../shape.js";
-import type { AddressLease } from "./announcement.js";
-import { externalDnsNames, externalDnsTtls } from "./external-dns.js";
-import { addressLease } from "./leases.js";
-import { manifestsOf, nameIn, selectorIn, textIn, timerUs } from "./manifests.js";
+import { durationText } from "../../base/units/duration-text.ts";
+import { formatDuration, MILLISECOND, type Micros, SECOND } from "../../base/units/time.ts";
+import { listText } from "../../base/words.ts";
+import { groupOf } from "../../kube/read/api-groups.ts";
+import { itemsOf } from "../../kube/read/api-rules/rule.ts";
+import type { Field } from "../../kube/read/field.ts";
+import type { Topology } from "../../topology/topology.ts";
+import { addAssumption, KEY } from "../assumptions.ts";
+import type { ObjectContext, WrittenObjects } from "../compile/objects.ts";
+import { ENTRY_POINT_DEFAULTS } from "../defaults.ts";
+import { durationUs } from "../scalars.ts";
+import type { EntryPointInput } from "../schema/entry-points.ts";
+import { addProblem, placeBelow } from "../shape.ts";
+import type { AddressLease } from "./announcement.ts";
+import { externalDnsNames, externalDnsTtls } from "./external-dns.ts";
+import { addressLease } from "./leases.ts";
+import { manifestsOf, nameIn, selectorIn, textIn, timerUs } from "./manifests.ts";
 
 /** `place` is the location of the mapping that has the timer. */
 export type TimerContext = Pick<ObjectContext, "place" | "problems">;

@@ -7,17 +7,17 @@
  *
  * For example, `web` has `hostNetwork: true` and calls `api` by DNS. All its calls fail, with the cause `noClusterDns`.
  */
-import { nameText } from "../../base/words.js";
-import type { CallModel, DiscoveryModel, Unfound } from "../../cluster/discovery/rules/model.js";
-import type { HiddenDependency } from "../../cluster/model/dependencies.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { PodResolver, PodSpec } from "../../kube/api/pods.js";
-import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { ObjectContext } from "../compile/objects.js";
-import { assumeFact } from "./facts.js";
-import type { Evidence } from "./hosts.js";
-import { routingProxies } from "./ingress-controllers.js";
-import { textIn } from "./manifests.js";
+import { nameText } from "../../base/words.ts";
+import type { CallModel, DiscoveryModel, Unfound } from "../../cluster/discovery/rules/model.ts";
+import type { HiddenDependency } from "../../cluster/model/dependencies.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { PodResolver, PodSpec } from "../../kube/api/pods.ts";
+import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { ObjectContext } from "../compile/objects.ts";
+import { assumeFact } from "./facts.ts";
+import type { Evidence } from "./hosts.ts";
+import { routingProxies } from "./ingress-controllers.ts";
+import { textIn } from "./manifests.ts";
 
 /** The ranges in which clusters have their Services: RFC 1918, shared, benchmarking, link-local and IPv6 unique local. */
 const PRIVATE_ADDRESS =

@@ -1,7 +1,7 @@
 /** An entry of `spec.assumptions` names a field by its path, which an extending file can move, change or remove. */
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import { stepsOf } from "../assumptions.js";
-import { dataOf, subtree, type Tree, treeOf, withMember } from "./tree.js";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import { stepsOf } from "../assumptions.ts";
+import { dataOf, subtree, type Tree, treeOf, withMember } from "./tree.ts";
 
 /** Updates the assumptions that `spec` has inherited from `base`, and drops those whose value it no longer uses. */
 export function withCurrentAssumptions(base: Tree | undefined, spec: Tree): Tree {

@@ -2,12 +2,12 @@
  * Resolves the value `inherit`. Another design needs other steps and objectives than its base, so it cannot merge with
  * them. A copy of their times would go stale, unnoticed, when the user corrects the base.
  */
-import { isDeepEqual, mappingAt } from "../../base/units/plain-data.js";
-import { mean } from "../../engine/variates.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { distribution, variateUs } from "../scalars.js";
-import { addProblem } from "../shape.js";
-import { dataOf, subtree, type Tree, treeOf } from "./tree.js";
+import { isDeepEqual, mappingAt } from "../../base/units/plain-data.ts";
+import { mean } from "../../engine/variates.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { distribution, variateUs } from "../scalars.ts";
+import { addProblem } from "../shape.ts";
+import { dataOf, subtree, type Tree, treeOf } from "./tree.ts";
 
 export const INHERIT = "inherit";
 

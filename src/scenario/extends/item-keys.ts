@@ -1,6 +1,6 @@
 /** Decides which item of a base's list an item of an extending file refers to. */
-import { isMapping, mappingAt } from "../../base/units/plain-data.js";
-import { fullReference, workloadReference } from "../scalars.js";
+import { isMapping, mappingAt } from "../../base/units/plain-data.ts";
+import { fullReference, workloadReference } from "../scalars.ts";
 
 /** The fields that serve as an item's name, by the key of its list. Any other list uses `name`. */
 const NAME_FIELDS = new Map<unknown, readonly string[]>([

@@ -1,8 +1,8 @@
 /** Makes the JSON Schema accept a scenario that has only its differences from another. */
-import { mappingAt } from "../../base/units/plain-data.js";
-import { type JsonSchema, mapSchemas } from "../json-schema-aliases.js";
-import { INHERIT } from "./inherited-times.js";
-import { DIRECTIVE, DIRECTIVES } from "./merge.js";
+import { mappingAt } from "../../base/units/plain-data.ts";
+import { type JsonSchema, mapSchemas } from "../json-schema-aliases.ts";
+import { INHERIT } from "./inherited-times.ts";
+import { DIRECTIVE, DIRECTIVES } from "./merge.ts";
 
 /** The names and types of fields are always checked. Their presence is checked only without `extends`. */
 export function withExtensions(scenario: JsonSchema): JsonSchema {

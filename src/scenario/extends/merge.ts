@@ -7,14 +7,14 @@
  */
 
 import { z } from "zod";
-import { mappingAt } from "../../base/units/plain-data.js";
-import { countText } from "../../base/words.js";
-import type { Problems } from "../../kube/read/problems.js";
-import { fieldsOf, type Schemas, schemasBelow } from "../schema-walk.js";
-import { addProblem, addUnknown } from "../shape.js";
-import { storedKey } from "../spellings.js";
-import { hasOtherKeys, keyOf, nameOf } from "./item-keys.js";
-import { dataOf, type ListTree, type MappingTree, subtree, type Tree } from "./tree.js";
+import { mappingAt } from "../../base/units/plain-data.ts";
+import { countText } from "../../base/words.ts";
+import type { Problems } from "../../kube/read/problems.ts";
+import { fieldsOf, type Schemas, schemasBelow } from "../schema-walk.ts";
+import { addProblem, addUnknown } from "../shape.ts";
+import { storedKey } from "../spellings.ts";
+import { hasOtherKeys, keyOf, nameOf } from "./item-keys.ts";
+import { dataOf, type ListTree, type MappingTree, subtree, type Tree } from "./tree.ts";
 
 export const DIRECTIVE = "$patch";
 export const DIRECTIVES: readonly string[] = ["merge", "replace", "delete"];

@@ -1,8 +1,8 @@
 /** The reverse of merge.ts: changes what an extending file has written, so that the merge gives other data. */
-import { isDeepEqual, isMapping, mappingAt, valueAt } from "../../base/units/plain-data.js";
-import { pathAsWritten } from "../spellings.js";
-import { keyFields, keyOf, nameOf } from "./item-keys.js";
-import { DIRECTIVE } from "./merge.js";
+import { isDeepEqual, isMapping, mappingAt, valueAt } from "../../base/units/plain-data.ts";
+import { pathAsWritten } from "../spellings.ts";
+import { keyFields, keyOf, nameOf } from "./item-keys.ts";
+import { DIRECTIVE } from "./merge.ts";
 
 /** The order of the centres in `etcd.members` decides which member is the first, and so which leads. */
 export const ORDERED_KEY = "members";

@@ -3,19 +3,19 @@
  * so no later step has to know about the bases. Only its positions name the other files.
  */
 import { z } from "zod";
-import { NAME_PATTERN } from "../../base/name-pattern.js";
-import { mappingAt, valueAt } from "../../base/units/plain-data.js";
-import { type FileSource, withSlashes } from "../../kube/read/files.js";
-import { Problems } from "../../kube/read/problems.js";
-import type { YamlDocument } from "../../kube/read/yaml-document.js";
-import { readOnlyDocument } from "../only-document.js";
-import { mapPaths, pathBeside } from "../paths.js";
-import { scenarioSchema } from "../schema/scenario.js";
-import { addProblem, checkShape } from "../shape.js";
-import { withCurrentAssumptions } from "./inherited-assumptions.js";
-import { withInheritedTimes } from "./inherited-times.js";
-import { merged } from "./merge.js";
-import { dataOf, positionIn, type Tree, treeOf, withMember } from "./tree.js";
+import { NAME_PATTERN } from "../../base/name-pattern.ts";
+import { mappingAt, valueAt } from "../../base/units/plain-data.ts";
+import { type FileSource, withSlashes } from "../../kube/read/files.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import type { YamlDocument } from "../../kube/read/yaml-document.ts";
+import { readOnlyDocument } from "../only-document.ts";
+import { mapPaths, pathBeside } from "../paths.ts";
+import { scenarioSchema } from "../schema/scenario.ts";
+import { addProblem, checkShape } from "../shape.ts";
+import { withCurrentAssumptions } from "./inherited-assumptions.ts";
+import { withInheritedTimes } from "./inherited-times.ts";
+import { merged } from "./merge.ts";
+import { dataOf, positionIn, type Tree, treeOf, withMember } from "./tree.ts";
 
 const EXTENDS = ["spec", "extends"];
 /** A cycle through a linked folder has a new path each time, so only a limit ends it. */

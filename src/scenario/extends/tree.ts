@@ -1,9 +1,9 @@
 /** Plain data in which each value knows where it is written, so that it keeps its position when files are merged. */
-import { isMapping } from "../../base/units/plain-data.js";
-import type { YamlPath } from "../../kube/read/yaml-document.js";
-import type { Position } from "../../kube/read/yaml-parts.js";
-import { type Place, placeBelow } from "../shape.js";
-import { isSameStep } from "../spellings.js";
+import { isMapping } from "../../base/units/plain-data.ts";
+import type { YamlPath } from "../../kube/read/yaml-document.ts";
+import type { Position } from "../../kube/read/yaml-parts.ts";
+import { type Place, placeBelow } from "../shape.ts";
+import { isSameStep } from "../spellings.ts";
 
 export type Tree = ScalarTree | ListTree | MappingTree;
 

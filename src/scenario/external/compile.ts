@@ -1,26 +1,26 @@
 /** Compiles `spec.external` into a store for each entry, and the Service that leads to it. */
 
-import { parseNamespacedName, withNamespace } from "../../base/metrics/subject.js";
-import type { PlacedStoreModel } from "../../cluster/applications/rules/places.js";
-import type { Procedures } from "../../cluster/applications/rules/procedures.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { Service } from "../../kube/api/services.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { Topology } from "../../topology/topology.js";
-import { compileProcedures } from "../applications/procedure-table.js";
-import { RDS_INSTANCE_PROCEDURES } from "../applications/procedures/managed.js";
-import { addAssumption, KEY } from "../assumptions.js";
-import type { ObjectContext } from "../compile/objects.js";
-import { compilePlacedStore } from "../compile/placed-store.js";
-import { checkEndpoint } from "../evidence/external-endpoints.js";
-import { type Callers, withJvmCache } from "../evidence/jvm-cache.js";
-import { durationUs } from "../scalars.js";
-import type { ExternalInput } from "../schema/external.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { addProblem, addUnknown, placeBelow } from "../shape.js";
-import { EXTERNAL_PRESETS, type ExternalPreset } from "./presets.js";
-import { withPreset } from "./with-preset.js";
+import { parseNamespacedName, withNamespace } from "../../base/metrics/subject.ts";
+import type { PlacedStoreModel } from "../../cluster/applications/rules/places.ts";
+import type { Procedures } from "../../cluster/applications/rules/procedures.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { Service } from "../../kube/api/services.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { Topology } from "../../topology/topology.ts";
+import { compileProcedures } from "../applications/procedure-table.ts";
+import { RDS_INSTANCE_PROCEDURES } from "../applications/procedures/managed.ts";
+import { addAssumption, KEY } from "../assumptions.ts";
+import type { ObjectContext } from "../compile/objects.ts";
+import { compilePlacedStore } from "../compile/placed-store.ts";
+import { checkEndpoint } from "../evidence/external-endpoints.ts";
+import { type Callers, withJvmCache } from "../evidence/jvm-cache.ts";
+import { durationUs } from "../scalars.ts";
+import type { ExternalInput } from "../schema/external.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { addProblem, addUnknown, placeBelow } from "../shape.ts";
+import { EXTERNAL_PRESETS, type ExternalPreset } from "./presets.ts";
+import { withPreset } from "./with-preset.ts";
 
 export function compileExternal(
   { external = [], network, workload }: ScenarioSpec,

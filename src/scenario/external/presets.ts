@@ -2,16 +2,16 @@
  * The settings of managed products. The fields of an entry in `spec.external` override them. The times are those that
  * the providers call typical. Only Aurora documents its TTL; the others are from published DNS answers.
  */
-import type { StandbyRegion } from "../../cluster/model/external.js";
+import type { StandbyRegion } from "../../cluster/model/external.ts";
 import {
   AURORA_PROCEDURES,
   AZURE_POSTGRESQL_PROCEDURES,
   CLOUD_SQL_PROCEDURES,
   RDS_CLUSTER_PROCEDURES,
   RDS_INSTANCE_PROCEDURES,
-} from "../applications/procedures/managed.js";
-import type { PlacedStoreInput } from "../schema/placed-store.js";
-import type { ProcedureRow } from "../schema/procedures.js";
+} from "../applications/procedures/managed.ts";
+import type { PlacedStoreInput } from "../schema/placed-store.ts";
+import type { ProcedureRow } from "../schema/procedures.ts";
 
 export interface ExternalPreset {
   readonly title: string;

@@ -1,10 +1,10 @@
 /** Gives an entry of `spec.external` the defaults of its preset, and checks that the product can have its centres. */
-import type { Problems } from "../../kube/read/problems.js";
-import type { Topology } from "../../topology/topology.js";
-import { addAssumption, KEY } from "../assumptions.js";
-import type { ExternalInput } from "../schema/external.js";
-import { addProblem, type Place } from "../shape.js";
-import { EXTERNAL_PRESETS, offersStandby, standbyLimit } from "./presets.js";
+import type { Problems } from "../../kube/read/problems.ts";
+import type { Topology } from "../../topology/topology.ts";
+import { addAssumption, KEY } from "../assumptions.ts";
+import type { ExternalInput } from "../schema/external.ts";
+import { addProblem, type Place } from "../shape.ts";
+import { EXTERNAL_PRESETS, offersStandby, standbyLimit } from "./presets.ts";
 
 export function withPreset(
   input: ExternalInput,

@@ -1,10 +1,10 @@
 /** Finds the waits of init containers that a reduced copy has to name, because it lacks their commands. */
-import type { Snapshot } from "../../kube/read/snapshot.js";
-import { isWorkload } from "../../kube/rules/workload-kinds.js";
-import { waitsIn } from "../evidence/init-waits.js";
-import type { InitWait } from "../evidence/named-services.js";
-import { serviceGraph } from "../evidence/service-graph.js";
-import { applicationsIn } from "./facts.js";
+import type { Snapshot } from "../../kube/read/snapshot.ts";
+import { isWorkload } from "../../kube/rules/workload-kinds.ts";
+import { waitsIn } from "../evidence/init-waits.ts";
+import type { InitWait } from "../evidence/named-services.ts";
+import { serviceGraph } from "../evidence/service-graph.ts";
+import { applicationsIn } from "./facts.ts";
 
 export function waitsToCopy({
   objects,

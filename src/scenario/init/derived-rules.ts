@@ -2,14 +2,14 @@
  * Profiles recognise applications by their commands, variables and files, which a reduced copy of the manifests lacks.
  * The rules made here state what was derived from that text, without any of it.
  */
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import { formatDuration, MILLISECOND, type Micros } from "../../base/units/time.js";
-import { scaled } from "../../engine/variates.js";
-import { type FoundApplication, settingsOf } from "../applications/detect.js";
-import { isAnnotated, needsRule } from "../applications/find.js";
-import { variateUs } from "../scalars.js";
-import type { ApplicationsInput } from "../schema/applications.js";
-import { applicationsIn, type ClusterFacts } from "./facts.js";
+import { isDeepEqual } from "../../base/units/plain-data.ts";
+import { formatDuration, MILLISECOND, type Micros } from "../../base/units/time.ts";
+import { scaled } from "../../engine/variates.ts";
+import { type FoundApplication, settingsOf } from "../applications/detect.ts";
+import { isAnnotated, needsRule } from "../applications/find.ts";
+import { variateUs } from "../scalars.ts";
+import type { ApplicationsInput } from "../schema/applications.ts";
+import { applicationsIn, type ClusterFacts } from "./facts.ts";
 
 type Rule = NonNullable<ApplicationsInput["rules"]>[number];
 

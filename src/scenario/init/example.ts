@@ -1,5 +1,5 @@
 /** The manifests of a small example shop, for users who run `seatrial init` without any of their own. */
-import type { TextFile } from "../../kube/read/texts.js";
+import type { TextFile } from "../../kube/read/texts.ts";
 
 /** Returns a Deployment and its Service. The pods are spread over zones and have a readiness probe. */
 function deployment(name: string, replicas: number, cpu: string, memory: string): string {

@@ -1,26 +1,26 @@
 /** What is known about the cluster of some manifests or of a snapshot. `init`, `check` and `plan` all start from it. */
-import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
-import { type Node, nodeGroupOf } from "../../kube/api/nodes.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { detectProvider } from "../../kube/providers/detect.js";
-import type { ProviderName } from "../../kube/providers/table.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import { withMeshProxies } from "../../kube/read/mesh-proxies.js";
-import type { NodeGroup } from "../../kube/read/node-groups.js";
-import { PodConfiguration } from "../../kube/read/pod-configuration.js";
-import { Problems } from "../../kube/read/problems.js";
-import { placeOf } from "../../kube/read/snapshot.js";
-import { NO_FILES } from "../../kube/read/texts.js";
-import { generatedDocument, type YamlDocument } from "../../kube/read/yaml-document.js";
-import { completeSnapshot } from "../../kube/rules/snapshot/complete.js";
-import { topLevelObjects } from "../../kube/rules/snapshot/workloads.js";
-import { type FoundApplications, findApplications } from "../applications/find.js";
-import { Facts } from "../evidence/facts.js";
-import type { ScenarioFields } from "../schema/scenario.js";
-import { type ClusterLayout, estimateLayout } from "./nodes.js";
-import { zonesOfGroups } from "./parts/node-groups.js";
-import type { SurvivableClass } from "./parts/survivable-failures.js";
-import type { TableService } from "./table/table.js";
+import { MINUTE, type Micros, SECOND } from "../../base/units/time.ts";
+import { type Node, nodeGroupOf } from "../../kube/api/nodes.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { detectProvider } from "../../kube/providers/detect.ts";
+import type { ProviderName } from "../../kube/providers/table.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import { withMeshProxies } from "../../kube/read/mesh-proxies.ts";
+import type { NodeGroup } from "../../kube/read/node-groups.ts";
+import { PodConfiguration } from "../../kube/read/pod-configuration.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { placeOf } from "../../kube/read/snapshot.ts";
+import { NO_FILES } from "../../kube/read/texts.ts";
+import { generatedDocument, type YamlDocument } from "../../kube/read/yaml-document.ts";
+import { completeSnapshot } from "../../kube/rules/snapshot/complete.ts";
+import { topLevelObjects } from "../../kube/rules/snapshot/workloads.ts";
+import { type FoundApplications, findApplications } from "../applications/find.ts";
+import { Facts } from "../evidence/facts.ts";
+import type { ScenarioFields } from "../schema/scenario.ts";
+import { type ClusterLayout, estimateLayout } from "./nodes.ts";
+import { zonesOfGroups } from "./parts/node-groups.ts";
+import type { SurvivableClass } from "./parts/survivable-failures.ts";
+import type { TableService } from "./table/table.ts";
 
 export interface ClusterInput {
   readonly objects: readonly KubernetesObject[];

@@ -1,14 +1,14 @@
 /** Makes a whole scenario of generated fields: as the data of its file, or compiled. */
 
-import { Problems } from "../../kube/read/problems.js";
-import { NO_FILES } from "../../kube/read/texts.js";
-import { generatedDocument, type YamlDocument } from "../../kube/read/yaml-document.js";
-import { withTopologyTerms } from "../aliases.js";
-import { SCENARIO_API_VERSION } from "../api-version.js";
-import { type CompiledScenario, type CompileOverrides, compile } from "../compile/compile.js";
-import { type ParsedScenario, validateScenario } from "../scenario.js";
-import { type ScenarioFields, scenarioSchema } from "../schema/scenario.js";
-import type { OwnSettings } from "./facts.js";
+import { Problems } from "../../kube/read/problems.ts";
+import { NO_FILES } from "../../kube/read/texts.ts";
+import { generatedDocument, type YamlDocument } from "../../kube/read/yaml-document.ts";
+import { withTopologyTerms } from "../aliases.ts";
+import { SCENARIO_API_VERSION } from "../api-version.ts";
+import { type CompiledScenario, type CompileOverrides, compile } from "../compile/compile.ts";
+import { type ParsedScenario, validateScenario } from "../scenario.ts";
+import { type ScenarioFields, scenarioSchema } from "../schema/scenario.ts";
+import type { OwnSettings } from "./facts.ts";
 
 /** A generated file says "zone" and "region", as the user's manifests do. */
 export function scenarioData(name: string, fields: ScenarioFields) {

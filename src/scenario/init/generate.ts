@@ -1,15 +1,15 @@
 /** Generates a starter scenario and its files from manifests or a snapshot, for `seatrial init` and the web page. */
 
 import { join } from "node:path";
-import { displayed, withDisplayNames } from "../../base/display-names.js";
-import type { ScenarioModel } from "../../cluster/model/model.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import { formatProblem } from "../../kube/read/problems.js";
-import type { TextFile } from "../../kube/read/texts.js";
-import { type InitRequest, type InputErrors, readSource, type Source } from "./source.js";
-import { compileStarter, SCENARIO_FILE, type StarterScenario, starterScenario } from "./starter.js";
-import { studyScenario } from "./study/study.js";
-import { scenarioText } from "./text.js";
+import { displayed, withDisplayNames } from "../../base/display-names.ts";
+import type { ScenarioModel } from "../../cluster/model/model.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import { formatProblem } from "../../kube/read/problems.ts";
+import type { TextFile } from "../../kube/read/texts.ts";
+import { type InitRequest, type InputErrors, readSource, type Source } from "./source.ts";
+import { compileStarter, SCENARIO_FILE, type StarterScenario, starterScenario } from "./starter.ts";
+import { studyScenario } from "./study/study.ts";
+import { scenarioText } from "./text.ts";
 
 export interface GeneratedScenario {
   /** `scenario.yaml`, followed by the other files to write next to it. */

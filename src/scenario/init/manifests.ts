@@ -1,23 +1,23 @@
 /** Finds the usable Kubernetes manifests among a project's files. */
 
 import { relative } from "node:path";
-import type { Omission, Problem } from "../../base/problem.js";
-import { isMapping } from "../../base/units/plain-data.js";
-import type { ProviderName } from "../../kube/providers/table.js";
-import { encryptionOf } from "../../kube/read/encrypted-files.js";
-import type { FileSource } from "../../kube/read/files.js";
-import { readDocuments } from "../../kube/read/json-documents.js";
-import { type NodeGroup, NodeGroupReader } from "../../kube/read/node-groups.js";
-import { omittedPath, skippedFileWarning } from "../../kube/read/omissions.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { failsStrict, Problems, strictErrors } from "../../kube/read/problems.js";
-import type { ReadOptions } from "../../kube/read/read-options.js";
-import { SIMULATION_LIMITS } from "../../kube/read/size-limits.js";
-import { readWithRaw, type Snapshot } from "../../kube/read/snapshot.js";
-import { isUndecodedError } from "../../kube/read/undecoded.js";
-import { deployedFiles } from "../../kube/read/unlisted-files.js";
-import type { AdviseOnSource } from "../../kube/read/unrendered-sources.js";
-import type { YamlDocument } from "../../kube/read/yaml-document.js";
+import type { Omission, Problem } from "../../base/problem.ts";
+import { isMapping } from "../../base/units/plain-data.ts";
+import type { ProviderName } from "../../kube/providers/table.ts";
+import { encryptionOf } from "../../kube/read/encrypted-files.ts";
+import type { FileSource } from "../../kube/read/files.ts";
+import { readDocuments } from "../../kube/read/json-documents.ts";
+import { type NodeGroup, NodeGroupReader } from "../../kube/read/node-groups.ts";
+import { omittedPath, skippedFileWarning } from "../../kube/read/omissions.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import { failsStrict, Problems, strictErrors } from "../../kube/read/problems.ts";
+import type { ReadOptions } from "../../kube/read/read-options.ts";
+import { SIMULATION_LIMITS } from "../../kube/read/size-limits.ts";
+import { readWithRaw, type Snapshot } from "../../kube/read/snapshot.ts";
+import { isUndecodedError } from "../../kube/read/undecoded.ts";
+import { deployedFiles } from "../../kube/read/unlisted-files.ts";
+import type { AdviseOnSource } from "../../kube/read/unrendered-sources.ts";
+import type { YamlDocument } from "../../kube/read/yaml-document.ts";
 
 export interface FoundManifests extends Snapshot {
   /**

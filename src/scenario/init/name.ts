@@ -6,8 +6,8 @@
  * digits. A name that brings its own ID, as in "订单服务 (order-svc)", gets that.
  */
 
-import { DISPLAY_NAME_LENGTH_MAX } from "../../base/display-names.js";
-import { avalanche } from "../../engine/digest.js";
+import { DISPLAY_NAME_LENGTH_MAX } from "../../base/display-names.ts";
+import { avalanche } from "../../engine/digest.ts";
 
 export interface Named {
   /** A DNS label. */

@@ -3,15 +3,15 @@
  * zone is lost.
  */
 
-import type { NodeSelectorTerm } from "../../kube/api/affinity.js";
-import type { Labels } from "../../kube/api/metadata.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { PodSpec } from "../../kube/api/pods.js";
-import { isZoneLabel } from "../../kube/api/provisioners.js";
-import { isWorkload, workloadSize } from "../../kube/rules/workload-kinds.js";
-import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
-import { LABEL_HOSTNAME, LABEL_POOL, LABEL_REGION, LABEL_ZONE } from "../../topology/topology.js";
-import type { TopologyInput } from "../schema/topology.js";
+import type { NodeSelectorTerm } from "../../kube/api/affinity.ts";
+import type { Labels } from "../../kube/api/metadata.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
+import { isZoneLabel } from "../../kube/api/provisioners.ts";
+import { isWorkload, workloadSize } from "../../kube/rules/workload-kinds.ts";
+import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.ts";
+import { LABEL_HOSTNAME, LABEL_POOL, LABEL_REGION, LABEL_ZONE } from "../../topology/topology.ts";
+import type { TopologyInput } from "../schema/topology.ts";
 
 export interface NodePool {
   readonly name: string;

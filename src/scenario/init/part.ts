@@ -1,7 +1,7 @@
 /** The interface between a generated scenario and the files in `parts/`, which each decide one concern. */
-import { isMapping } from "../../base/units/plain-data.js";
-import type { ScenarioFields } from "../schema/scenario.js";
-import type { ClusterFacts } from "./facts.js";
+import { isMapping } from "../../base/units/plain-data.ts";
+import type { ScenarioFields } from "../schema/scenario.ts";
+import type { ClusterFacts } from "./facts.ts";
 
 /** A guess that a part has made. */
 export interface Guess {

@@ -2,13 +2,13 @@
  * Carries workloads that name their nodes over to planned nodes. These have other names, so such pods would fit
  * nowhere, or would take no capacity.
  */
-import { isMapping, mappingAt, valueAt } from "../../base/units/plain-data.js";
-import type { Node } from "../../kube/api/nodes.js";
-import type { PodSpec } from "../../kube/api/pods.js";
-import { LABEL_HOSTNAME, LABEL_ZONE, NODE_GROUP_LABELS } from "../../kube/api/well-known.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import type { Snapshot } from "../../kube/read/snapshot.js";
-import { isWorkload } from "../../kube/rules/workload-kinds.js";
+import { isMapping, mappingAt, valueAt } from "../../base/units/plain-data.ts";
+import type { Node } from "../../kube/api/nodes.ts";
+import type { PodSpec } from "../../kube/api/pods.ts";
+import { LABEL_HOSTNAME, LABEL_ZONE, NODE_GROUP_LABELS } from "../../kube/api/well-known.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import type { Snapshot } from "../../kube/read/snapshot.ts";
+import { isWorkload } from "../../kube/rules/workload-kinds.ts";
 
 const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
 

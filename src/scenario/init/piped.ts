@@ -1,18 +1,18 @@
 /** Copies the manifests that `seatrial init` reads from standard input, because the scenario needs them in a file. */
 
-import { isMapping } from "../../base/units/plain-data.js";
-import { batchKindOf } from "../../kube/read/batch-kinds.js";
-import { Field } from "../../kube/read/field.js";
-import { isModelled } from "../../kube/read/kind-readers.js";
-import { hasLonghornSettings, reducedLonghornSettings } from "../../kube/read/longhorn-settings.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { Problems } from "../../kube/read/problems.js";
-import { reducedMetalLbObject } from "../../kube/read/reduce/address-announcers.js";
-import { isReadByOperator, reducedManifest, reducedYaml, stubOf } from "../../kube/read/reduce/reduce.js";
-import type { YamlDocument } from "../../kube/read/yaml-document.js";
-import { reducedPoolSpec } from "../applications/settings/ceph.js";
-import { policyIn } from "../compile/descheduler-policy.js";
-import { type InitWait, withNamedServices } from "../evidence/named-services.js";
+import { isMapping } from "../../base/units/plain-data.ts";
+import { batchKindOf } from "../../kube/read/batch-kinds.ts";
+import { Field } from "../../kube/read/field.ts";
+import { isModelled } from "../../kube/read/kind-readers.ts";
+import { hasLonghornSettings, reducedLonghornSettings } from "../../kube/read/longhorn-settings.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { reducedMetalLbObject } from "../../kube/read/reduce/address-announcers.ts";
+import { isReadByOperator, reducedManifest, reducedYaml, stubOf } from "../../kube/read/reduce/reduce.ts";
+import type { YamlDocument } from "../../kube/read/yaml-document.ts";
+import { reducedPoolSpec } from "../applications/settings/ceph.ts";
+import { policyIn } from "../compile/descheduler-policy.ts";
+import { type InitWait, withNamedServices } from "../evidence/named-services.ts";
 
 export function reducedCopy(documents: readonly YamlDocument[], waits: readonly InitWait[] = []): string {
   return reducedYaml(withNamedServices(reducedManifests(documents), waits));

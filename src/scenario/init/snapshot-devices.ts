@@ -1,7 +1,7 @@
 /** Prepares the devices of a snapshot for capacity planning, in which nodes are replaced by node pools. */
-import { ANNOTATION_PER_NODE, LABEL_DEVICES, type ResourceSlice } from "../../kube/api/devices.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { Snapshot } from "../../kube/read/snapshot.js";
+import { ANNOTATION_PER_NODE, LABEL_DEVICES, type ResourceSlice } from "../../kube/api/devices.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { Snapshot } from "../../kube/read/snapshot.ts";
 
 type Raw = Snapshot["raw"][number];
 

@@ -4,10 +4,10 @@ import {
   reducedSnapshot,
   renderManifests,
   type Snapshot,
-} from "../../kube/read/snapshot.js";
-import type { TextFile } from "../../kube/read/texts.js";
-import { withNamedServices } from "../evidence/named-services.js";
-import { waitsToCopy } from "./copied-waits.js";
+} from "../../kube/read/snapshot.ts";
+import type { TextFile } from "../../kube/read/texts.ts";
+import { withNamedServices } from "../evidence/named-services.ts";
+import { waitsToCopy } from "./copied-waits.ts";
 
 /** The folder, next to the scenario, that holds a snapshot's objects. */
 export const MANIFESTS_FOLDER = "manifests";

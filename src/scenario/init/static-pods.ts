@@ -3,15 +3,15 @@
  * the free capacity of every node like those of a DaemonSet. The planned nodes have other names, so the pods of a
  * DaemonSet that names its nodes are carried over in the same way.
  */
-import { mappingAt } from "../../base/units/plain-data.js";
-import type { Node } from "../../kube/api/nodes.js";
-import { isMirrorPod } from "../../kube/api/pods.js";
-import type { DaemonSet } from "../../kube/api/workloads.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { reducedManifest } from "../../kube/read/reduce/reduce.js";
-import type { ManifestGroup, Snapshot } from "../../kube/read/snapshot.js";
-import { detectControlPlane } from "../../kube/rules/control-plane-detection.js";
-import { groupLabelsOf, namedNodes } from "./pinned-workloads.js";
+import { mappingAt } from "../../base/units/plain-data.ts";
+import type { Node } from "../../kube/api/nodes.ts";
+import { isMirrorPod } from "../../kube/api/pods.ts";
+import type { DaemonSet } from "../../kube/api/workloads.ts";
+import type { Mapping } from "../../kube/read/operators/manifest.ts";
+import { reducedManifest } from "../../kube/read/reduce/reduce.ts";
+import type { ManifestGroup, Snapshot } from "../../kube/read/snapshot.ts";
+import { detectControlPlane } from "../../kube/rules/control-plane-detection.ts";
+import { groupLabelsOf, namedNodes } from "./pinned-workloads.ts";
 
 interface StaticPod {
   /** Without the name of the node, which the kubelet appends. */

@@ -1,11 +1,11 @@
 /** Writes a generated scenario as YAML for people to edit: short items on one line, and comments at the settings. */
 
-import { isHashed } from "../../base/display-names.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { isMapping, mappingAt } from "../../base/units/plain-data.js";
-import { resolvePlain } from "../../kube/read/yaml-scalars.js";
-import { scenarioData } from "./fields.js";
-import { type Contribution, combined, type Format } from "./part.js";
+import { isHashed } from "../../base/display-names.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { isMapping, mappingAt } from "../../base/units/plain-data.ts";
+import { resolvePlain } from "../../kube/read/yaml-scalars.ts";
+import { scenarioData } from "./fields.ts";
+import { type Contribution, combined, type Format } from "./part.ts";
 
 export interface ScenarioDraft extends Required<Omit<Contribution, "spec">> {
   readonly name: string;

@@ -1,8 +1,8 @@
 /** Simulates the start of the workloads, to find out whether their pods fit on the nodes and how long they take. */
-import { lacksCapacity } from "../../base/metrics/pending-reasons.js";
-import { MINUTE, type Micros } from "../../base/units/time.js";
-import type { ScenarioModel } from "../../cluster/model/model.js";
-import { simulate } from "../../cluster/simulate.js";
+import { lacksCapacity } from "../../base/metrics/pending-reasons.ts";
+import { MINUTE, type Micros } from "../../base/units/time.ts";
+import type { ScenarioModel } from "../../cluster/model/model.ts";
+import { simulate } from "../../cluster/simulate.ts";
 
 /** The simulated duration of a trial, which is long enough for most pods to become Ready. */
 export const TRIAL_US = 15 * MINUTE;

@@ -1,12 +1,12 @@
 /** Finds the objects of an input that add pods or requests, although they are not simulated. */
-import type { Omission } from "../../base/problem.js";
-import { listText } from "../../base/words.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { ANNOTATION_POD_ADDITIONS } from "../../kube/api/well-known.js";
-import type { Snapshot } from "../../kube/read/snapshot.js";
-import { withPodAdditions } from "../../kube/rules/snapshot/pod-additions.js";
-import { isWorkload } from "../../kube/rules/workload-kinds.js";
-import { isSnapshot } from "./facts.js";
+import type { Omission } from "../../base/problem.ts";
+import { listText } from "../../base/words.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { ANNOTATION_POD_ADDITIONS } from "../../kube/api/well-known.ts";
+import type { Snapshot } from "../../kube/read/snapshot.ts";
+import { withPodAdditions } from "../../kube/rules/snapshot/pod-additions.ts";
+import { isWorkload } from "../../kube/rules/workload-kinds.ts";
+import { isSnapshot } from "./facts.ts";
 
 /** A reduced copy lacks these objects, so its scenario names them in `spec.assumptions`, under this field. */
 export const UNREAD_FIELD = "workload";

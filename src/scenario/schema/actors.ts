@@ -1,7 +1,7 @@
 /** The schema of `spec.actors`: operators and runbooks, with their triggers and steps. */
 import { z } from "zod";
-import { SIMULATION_LIMITS } from "../../kube/read/size-limits.js";
-import { exactlyOne, flag, keysGiven, optional, trueOnly, withExactlyOneOf } from "../fields.js";
+import { SIMULATION_LIMITS } from "../../kube/read/size-limits.ts";
+import { exactlyOne, flag, keysGiven, optional, trueOnly, withExactlyOneOf } from "../fields.ts";
 import {
   distribution,
   duration,
@@ -13,9 +13,9 @@ import {
   positiveDuration,
   wholeNumber,
   workloadReference,
-} from "../scalars.js";
-import { dataSteps } from "./data-steps.js";
-import { deletedAmount } from "./etcd-database.js";
+} from "../scalars.ts";
+import { dataSteps } from "./data-steps.ts";
+import { deletedAmount } from "./etcd-database.ts";
 
 const nodeScope = exactlyOne({
   node: name.describe("One node, by name.").optional(),

@@ -1,12 +1,12 @@
 /** The schemas of `spec.applications`, of the annotation `seatrial.dev/application` and of a profile file. */
 
 import { z } from "zod";
-import { RISK_EVENTS } from "../../cluster/model/store-risks.js";
-import { APPLICATION_DEFAULTS } from "../defaults.js";
-import { flag, oneOf, optional } from "../fields.js";
-import { byteSize, distribution, duration, name, path, positiveNumber, wholeNumber } from "../scalars.js";
-import { cache } from "./data.js";
-import { procedures } from "./procedures.js";
+import { RISK_EVENTS } from "../../cluster/model/store-risks.ts";
+import { APPLICATION_DEFAULTS } from "../defaults.ts";
+import { flag, oneOf, optional } from "../fields.ts";
+import { byteSize, distribution, duration, name, path, positiveNumber, wholeNumber } from "../scalars.ts";
+import { cache } from "./data.ts";
+import { procedures } from "./procedures.ts";
 
 const pattern = z.string().min(1).refine(isRegularExpression, { error: "expected a regular expression" });
 const patterns = z.array(pattern);

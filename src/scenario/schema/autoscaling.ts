@@ -1,6 +1,6 @@
 /** The schema of `spec.autoscaling`. The HorizontalPodAutoscaler objects themselves are in the manifests. */
 import { z } from "zod";
-import { flag, oneOf, optional } from "../fields.js";
+import { flag, oneOf, optional } from "../fields.ts";
 import {
   byteSize,
   distribution,
@@ -10,8 +10,8 @@ import {
   namespacedName,
   positiveDuration,
   wholeNumber,
-} from "../scalars.js";
-import { nodePoolFields } from "./topology.js";
+} from "../scalars.ts";
+import { nodePoolFields } from "./topology.ts";
 
 /** The defaults of kube-controller-manager 1.36 and of the metrics-server manifest. */
 export const AUTOSCALING_DEFAULTS = {

@@ -1,7 +1,7 @@
 /** The schema of `spec.sources` in seatrial.yaml, and of a chart or an overlay in a scenario's `workload.manifests`. */
 import { z } from "zod";
-import { optional, withExactlyOneOf } from "../fields.js";
-import { FILE_PATH_TITLE } from "../scalars.js";
+import { optional, withExactlyOneOf } from "../fields.ts";
+import { FILE_PATH_TITLE } from "../scalars.ts";
 
 const CHART_FIELDS = ["repository", "version", "release", "namespace", "values", "set"] as const;
 

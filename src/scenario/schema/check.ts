@@ -1,13 +1,13 @@
 /** The schema of seatrial.yaml, the optional settings of `seatrial check`. */
 import { z } from "zod";
-import { GATES, IMPORTANCE_LEVELS, SEVERITIES, type TrialKind } from "../../base/check/result.js";
-import { oneOf, optional, withExactlyOneOf } from "../fields.js";
-import { duration, name, positiveDuration } from "../scalars.js";
-import { nodeAutoscaler } from "./autoscaling.js";
-import { source } from "./check-sources.js";
-import { entryPoint, check as healthCheck } from "./entry-points.js";
-import { scenarioSchema } from "./scenario.js";
-import { workload } from "./workload.js";
+import { GATES, IMPORTANCE_LEVELS, SEVERITIES, type TrialKind } from "../../base/check/result.ts";
+import { oneOf, optional, withExactlyOneOf } from "../fields.ts";
+import { duration, name, positiveDuration } from "../scalars.ts";
+import { nodeAutoscaler } from "./autoscaling.ts";
+import { source } from "./check-sources.ts";
+import { entryPoint, check as healthCheck } from "./entry-points.ts";
+import { scenarioSchema } from "./scenario.ts";
+import { workload } from "./workload.ts";
 
 export const CHECK_OBJECTIVE_DEFAULTS = { of: "service/*", severity: "critical" } as const;
 

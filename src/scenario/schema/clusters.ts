@@ -1,12 +1,12 @@
 /** The schema of `spec.clusters`. */
 import { z } from "zod";
-import { PROVIDER_NAMES } from "../../kube/providers/table.js";
-import { SIMULATION_LIMITS } from "../../kube/read/size-limits.js";
-import { oneOf, optional } from "../fields.js";
-import { locationName, name, wholeNumber } from "../scalars.js";
-import { autoscaling } from "./autoscaling.js";
-import { controlPlane } from "./control-plane.js";
-import { workload } from "./workload.js";
+import { PROVIDER_NAMES } from "../../kube/providers/table.ts";
+import { SIMULATION_LIMITS } from "../../kube/read/size-limits.ts";
+import { oneOf, optional } from "../fields.ts";
+import { locationName, name, wholeNumber } from "../scalars.ts";
+import { autoscaling } from "./autoscaling.ts";
+import { controlPlane } from "./control-plane.ts";
+import { workload } from "./workload.ts";
 
 export const CLUSTERS_MAX = 20;
 

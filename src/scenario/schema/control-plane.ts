@@ -7,9 +7,9 @@ import {
   ETCD_DEFAULTS,
   LEADER_ELECTION_DEFAULTS,
   SCHEDULER_DEFAULTS,
-} from "../defaults.js";
-import { ETCD_VERSION_FIELDS } from "../etcd-version.js";
-import { flag, oneOf, optional } from "../fields.js";
+} from "../defaults.ts";
+import { ETCD_VERSION_FIELDS } from "../etcd-version.ts";
+import { flag, oneOf, optional } from "../fields.ts";
 import {
   distribution,
   duration,
@@ -19,8 +19,8 @@ import {
   positiveDuration,
   positiveNumber,
   wholeNumber,
-} from "../scalars.js";
-import { etcdDatabaseFields } from "./etcd-database.js";
+} from "../scalars.ts";
+import { etcdDatabaseFields } from "./etcd-database.ts";
 
 const countByCentre = z.record(locationName, wholeNumber(0, 99));
 

@@ -1,6 +1,6 @@
 /** The schemas of the steps of runbooks that act on an application's data. */
 import { z } from "zod";
-import { locationName, workloadReference } from "../scalars.js";
+import { locationName, workloadReference } from "../scalars.ts";
 
 const of = workloadReference.describe(
   "A workload of the application, as `kind/namespace/name`, or `external/NAME` or `storageclass/NAME`.",

@@ -1,7 +1,7 @@
 /** The schema of `spec.data`: data that must survive a failure, and how it is replicated. */
 import { z } from "zod";
-import { flag, oneOf, optional } from "../fields.js";
-import { bandwidth, byteSize, duration, locationName, positiveDuration, positiveRate } from "../scalars.js";
+import { flag, oneOf, optional } from "../fields.ts";
+import { bandwidth, byteSize, duration, locationName, positiveDuration, positiveRate } from "../scalars.ts";
 
 const copies = z.strictObject({
   from: locationName.describe("The centre of the primary, which accepts the writes."),

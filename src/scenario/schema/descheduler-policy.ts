@@ -1,9 +1,9 @@
 /** The schema of a DeschedulerPolicy (descheduler/v1alpha2), with the rules of each plugin's validation.go. */
 import { z } from "zod";
-import { PREFERRED_AFFINITY, REQUIRED_AFFINITY } from "../../cluster/isolation/rules/descheduler/policy.js";
-import type { LabelSelector } from "../../kube/api/metadata.js";
-import { flag, oneOf, stringMap } from "../fields.js";
-import { duration, wholeNumber } from "../scalars.js";
+import { PREFERRED_AFFINITY, REQUIRED_AFFINITY } from "../../cluster/isolation/rules/descheduler/policy.ts";
+import type { LabelSelector } from "../../kube/api/metadata.ts";
+import { flag, oneOf, stringMap } from "../fields.ts";
+import { duration, wholeNumber } from "../scalars.ts";
 
 const names = z.array(z.string());
 const count = wholeNumber(0);

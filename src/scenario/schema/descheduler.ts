@@ -1,7 +1,7 @@
 /** The schema of `spec.descheduler`. The plugin names, limits and defaults are those of the Kubernetes descheduler. */
 import { z } from "zod";
-import { oneOf, optional } from "../fields.js";
-import { path, positiveDuration, wholeNumber } from "../scalars.js";
+import { oneOf, optional } from "../fields.ts";
+import { path, positiveDuration, wholeNumber } from "../scalars.ts";
 
 /** The value of --descheduling-interval in the descheduler's Helm chart. */
 export const DEFAULT_INTERVAL = "5m";

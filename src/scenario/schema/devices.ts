@@ -1,8 +1,8 @@
 /** The schema of a node pool's `devices`. */
 import { z } from "zod";
-import { parseSemver } from "../../kube/devices/semver.js";
-import { optional } from "../fields.js";
-import { quantity, wholeNumber } from "../scalars.js";
+import { parseSemver } from "../../kube/devices/semver.ts";
+import { optional } from "../fields.ts";
+import { quantity, wholeNumber } from "../scalars.ts";
 
 const VERSION_EXPECTED = "expected a semantic version such as 1.2.0";
 

@@ -1,9 +1,9 @@
 /** The schemas of the nodes' disks, and of what pods write to them. */
 import { z } from "zod";
-import { DISK_DEFAULTS } from "../defaults.js";
-import { oneOf, optional } from "../fields.js";
-import { byteSize, growthRate, sizeOrPercent } from "../scalars.js";
-import { workloadPattern } from "./load.js";
+import { DISK_DEFAULTS } from "../defaults.ts";
+import { oneOf, optional } from "../fields.ts";
+import { byteSize, growthRate, sizeOrPercent } from "../scalars.ts";
+import { workloadPattern } from "./load.ts";
 
 export const nodeDisk = z.strictObject({
   nodes: optional(

@@ -3,9 +3,9 @@
  * controllers through which clients reach the cluster.
  */
 import { z } from "zod";
-import { CLOUD_PROVIDERS } from "../../kube/api/cloud-providers.js";
-import { ENTRY_POINT_DEFAULTS } from "../defaults.js";
-import { flag, oneOf, optional } from "../fields.js";
+import { CLOUD_PROVIDERS } from "../../kube/api/cloud-providers.ts";
+import { ENTRY_POINT_DEFAULTS } from "../defaults.ts";
+import { flag, oneOf, optional } from "../fields.ts";
 import {
   duration,
   fraction,
@@ -15,7 +15,7 @@ import {
   positiveDuration,
   positiveRate,
   wholeNumber,
-} from "../scalars.js";
+} from "../scalars.ts";
 
 export const check = z.strictObject({
   every: optional(positiveDuration, "The interval between health checks.", "10s for dns, otherwise 2s"),

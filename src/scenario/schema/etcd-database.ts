@@ -1,7 +1,7 @@
 /** The fields for the size of etcd's database, which a Scenario and an EtcdStudy share. */
 import { z } from "zod";
-import { optional } from "../fields.js";
-import { duration, growthRate, quantity } from "../scalars.js";
+import { optional } from "../fields.ts";
+import { duration, growthRate, quantity } from "../scalars.ts";
 
 export const ETCD_QUOTA_DEFAULT = "2Gi";
 /** An assumption. It errs on the large side, so that a member which was down rather keeps a full file. */

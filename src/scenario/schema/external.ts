@@ -1,9 +1,9 @@
 /** The schema of `spec.external`: the services outside the cluster on which workloads depend. */
 import { z } from "zod";
-import { EXTERNAL_PRESETS } from "../external/presets.js";
-import { oneOf, optional } from "../fields.js";
-import { duration, name, namespacedName } from "../scalars.js";
-import { placedStore } from "./placed-store.js";
+import { EXTERNAL_PRESETS } from "../external/presets.ts";
+import { oneOf, optional } from "../fields.ts";
+import { duration, name, namespacedName } from "../scalars.ts";
+import { placedStore } from "./placed-store.ts";
 
 const PRESET_NAMES: string = Object.keys(EXTERNAL_PRESETS).join("`, `");
 

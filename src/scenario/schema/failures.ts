@@ -1,8 +1,8 @@
 /** The schema of `spec.failures`: the kind, scope and timing of each injected failure. */
 
 import { z } from "zod";
-import { FAILURE_KIND_NAMES } from "../../base/failures/failure-kinds.js";
-import { exactlyOne, flag, oneOf, optional, trueOnly } from "../fields.js";
+import { FAILURE_KIND_NAMES } from "../../base/failures/failure-kinds.ts";
+import { exactlyOne, flag, oneOf, optional, trueOnly } from "../fields.ts";
 import {
   distribution,
   duration,
@@ -13,8 +13,8 @@ import {
   positiveNumber,
   wholeNumber,
   workloadReference,
-} from "../scalars.js";
-import { linkEnds } from "./topology.js";
+} from "../scalars.ts";
+import { linkEnds } from "./topology.ts";
 
 const storeMembers = z.union(
   [

@@ -1,8 +1,8 @@
 /** The schema of `spec.isolation`: rules that spread, separate or restrict workloads. */
 import { z } from "zod";
-import { COMPUTE_GUARANTEES } from "../../cluster/isolation/rules/rules.js";
-import { oneOf, optional, stringMap, withExactlyOneOf } from "../fields.js";
-import { name, quantity, wholeNumber } from "../scalars.js";
+import { COMPUTE_GUARANTEES } from "../../cluster/isolation/rules/rules.ts";
+import { oneOf, optional, stringMap, withExactlyOneOf } from "../fields.ts";
+import { name, quantity, wholeNumber } from "../scalars.ts";
 
 const SURVIVORS_EXPECTED =
   'expected the pods that must survive, as a fraction such as "2/3", a percentage such as "60%", or a number';

@@ -1,7 +1,7 @@
 /** The schema of `spec.kubelet`. A field that models a Kubernetes setting has that setting's name. */
 import { z } from "zod";
-import { KUBELET_DEFAULTS } from "../defaults.js";
-import { flag, oneOf, optional } from "../fields.js";
+import { KUBELET_DEFAULTS } from "../defaults.ts";
+import { flag, oneOf, optional } from "../fields.ts";
 import {
   distribution,
   duration,
@@ -10,8 +10,8 @@ import {
   positiveDuration,
   positiveNumber,
   wholeNumber,
-} from "../scalars.js";
-import { evictionHard } from "./disks.js";
+} from "../scalars.ts";
+import { evictionHard } from "./disks.ts";
 
 export const kubelet = z.strictObject({
   nodeLeaseDurationSeconds: optional(

@@ -1,8 +1,8 @@
 /** The schema of `spec.plan.layouts`: the designs among which `seatrial plan --layouts` chooses. */
 
 import { z } from "zod";
-import { FENCE_TIME } from "../applications/runbook-steps.js";
-import { oneOf, optional } from "../fields.js";
+import { FENCE_TIME } from "../applications/runbook-steps.ts";
+import { oneOf, optional } from "../fields.ts";
 import {
   duration,
   fraction,
@@ -10,7 +10,7 @@ import {
   positiveDuration,
   wholeNumber,
   workloadReference,
-} from "../scalars.js";
+} from "../scalars.ts";
 
 /** From the simplest to the most elaborate, which is how equal prices are decided. */
 export const LAYOUTS = [

@@ -1,7 +1,7 @@
 /** The schemas of the load model: how request rates change over time, and what each request costs. */
 import { z } from "zod";
-import { DEAD_CONNECTION_TIMEOUT } from "../defaults.js";
-import { optional } from "../fields.js";
+import { DEAD_CONNECTION_TIMEOUT } from "../defaults.ts";
+import { optional } from "../fields.ts";
 import {
   distribution,
   duration,
@@ -12,7 +12,7 @@ import {
   quantity,
   utilisation,
   wholeNumber,
-} from "../scalars.js";
+} from "../scalars.ts";
 
 const times = positiveNumber();
 

@@ -1,12 +1,12 @@
 /** The schema of `spec.network`. */
 import { z } from "zod";
-import { addresses } from "../addresses.js";
-import { container } from "../container-network.js";
-import { NETWORK_DEFAULTS } from "../defaults.js";
-import { dns } from "../discovery.js";
-import { flag, oneOf, optional } from "../fields.js";
-import { distribution, duration, locationName, namespacedName } from "../scalars.js";
-import { entryPoint } from "./entry-points.js";
+import { addresses } from "../addresses.ts";
+import { container } from "../container-network.ts";
+import { NETWORK_DEFAULTS } from "../defaults.ts";
+import { dns } from "../discovery.ts";
+import { flag, oneOf, optional } from "../fields.ts";
+import { distribution, duration, locationName, namespacedName } from "../scalars.ts";
+import { entryPoint } from "./entry-points.ts";
 
 export const network = z.strictObject({
   proxySync: optional(

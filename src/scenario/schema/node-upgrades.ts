@@ -1,7 +1,7 @@
 /** The upgrade settings of a provider's node pool. */
 import { z } from "zod";
-import { optional } from "../fields.js";
-import { positiveDuration } from "../scalars.js";
+import { optional } from "../fields.ts";
+import { positiveDuration } from "../scalars.ts";
 
 const AT_ONCE = { error: 'expected a number of nodes above 0, or a percentage from "1%" to "100%"' };
 

@@ -1,8 +1,8 @@
 /** The fields that an external service and replicated storage share: where the replicas are, and how they fail over. */
 import { z } from "zod";
-import { APPLICATION_DEFAULTS } from "../defaults.js";
-import { oneOf, optional } from "../fields.js";
-import { distribution, duration, locationName, wholeNumber } from "../scalars.js";
+import { APPLICATION_DEFAULTS } from "../defaults.ts";
+import { oneOf, optional } from "../fields.ts";
+import { distribution, duration, locationName, wholeNumber } from "../scalars.ts";
 
 const REPLICAS_MAX = 16;
 

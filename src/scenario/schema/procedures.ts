@@ -8,9 +8,9 @@ import {
   REACHED_PRIMARY,
   REQUIREMENTS,
   RETURNING_DATA,
-} from "../../cluster/applications/rules/procedures.js";
-import { flag, oneOf, optional } from "../fields.js";
-import { positiveDuration } from "../scalars.js";
+} from "../../cluster/applications/rules/procedures.ts";
+import { flag, oneOf, optional } from "../fields.ts";
+import { positiveDuration } from "../scalars.ts";
 
 const text = z.string().min(1);
 

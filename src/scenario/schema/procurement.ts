@@ -1,8 +1,8 @@
 /** The schema of `procurement`: how machines are bought or rented. Only a plan by month uses more than their price. */
 import { z } from "zod";
-import { monthsIn, PERIOD_EXPECTED } from "../../base/units/calendar.js";
-import { oneOf, optional } from "../fields.js";
-import { fraction, positiveNumber, wholeNumber } from "../scalars.js";
+import { monthsIn, PERIOD_EXPECTED } from "../../base/units/calendar.ts";
+import { oneOf, optional } from "../fields.ts";
+import { fraction, positiveNumber, wholeNumber } from "../scalars.ts";
 
 export const PROCUREMENT_DEFAULTS = { lifetime: "5y", term: "1y", scope: "global" } as const;
 

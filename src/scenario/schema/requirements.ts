@@ -1,9 +1,9 @@
 /** The schema of `spec.requirements`. */
 import { z } from "zod";
-import { FAILURE_CLASSES } from "../../base/failures/failure-selectors.js";
-import { EXCUSABLE_HARMS } from "../../cluster/model/requirements.js";
-import { optional } from "../fields.js";
-import { fraction, locationName, name } from "../scalars.js";
+import { FAILURE_CLASSES } from "../../base/failures/failure-selectors.ts";
+import { EXCUSABLE_HARMS } from "../../cluster/model/requirements.ts";
+import { optional } from "../fields.ts";
+import { fraction, locationName, name } from "../scalars.ts";
 
 export const placeSelectors = [
   z.strictObject({ centre: locationName.describe("The loss of this centre.") }),

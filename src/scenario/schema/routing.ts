@@ -1,8 +1,8 @@
 /** The schema of `spec.topology.routing`. */
 import { z } from "zod";
-import { ROUTING_DEFAULTS } from "../defaults.js";
-import { oneOf, optional, withExactlyOneOf } from "../fields.js";
-import { distribution, positiveDuration, wholeNumber } from "../scalars.js";
+import { ROUTING_DEFAULTS } from "../defaults.ts";
+import { oneOf, optional, withExactlyOneOf } from "../fields.ts";
+import { distribution, positiveDuration, wholeNumber } from "../scalars.ts";
 
 const { dead, hold, connectRetry, bfdInterval, bfdMultiplier } = ROUTING_DEFAULTS;
 

@@ -4,20 +4,20 @@
  */
 
 import { z } from "zod";
-import { DISPLAY_NAME_LENGTH_MAX } from "../../base/display-names.js";
-import { FAILURE_CLASSES } from "../../base/failures/failure-selectors.js";
-import { SIMPLIFICATION_NAMES } from "../../base/simplification-names.js";
+import { DISPLAY_NAME_LENGTH_MAX } from "../../base/display-names.ts";
+import { FAILURE_CLASSES } from "../../base/failures/failure-selectors.ts";
+import { SIMPLIFICATION_NAMES } from "../../base/simplification-names.ts";
 import {
   DEFAULT_KUBERNETES_VERSION,
   KUBERNETES_VERSION_EXPECTED,
   KUBERNETES_VERSIONS,
   parseKubernetesVersion,
-} from "../../kube/api/version.js";
-import { PROVIDER_NAMES } from "../../kube/providers/table.js";
-import { SCENARIO_API_VERSION } from "../api-version.js";
-import { declaredMetricFields } from "../declared-metrics.js";
-import { METRICS_DEFAULTS, SCENARIO_DEFAULTS } from "../defaults.js";
-import { flag, oneOf, optional, withExactlyOneOf } from "../fields.js";
+} from "../../kube/api/version.ts";
+import { PROVIDER_NAMES } from "../../kube/providers/table.ts";
+import { SCENARIO_API_VERSION } from "../api-version.ts";
+import { declaredMetricFields } from "../declared-metrics.ts";
+import { METRICS_DEFAULTS, SCENARIO_DEFAULTS } from "../defaults.ts";
+import { flag, oneOf, optional, withExactlyOneOf } from "../fields.ts";
 import {
   duration,
   fraction,
@@ -30,25 +30,25 @@ import {
   quantity,
   seed,
   wholeNumber,
-} from "../scalars.js";
-import { actor } from "./actors.js";
-import { applications } from "./applications.js";
-import { autoscaling } from "./autoscaling.js";
-import { CLUSTERS_MAX, cluster } from "./clusters.js";
-import { configuration, controlPlane } from "./control-plane.js";
-import { dataItem } from "./data.js";
-import { descheduler } from "./descheduler.js";
-import { externalService } from "./external.js";
-import { failure, providerOutage } from "./failures.js";
-import { isolationRule } from "./isolation.js";
-import { kubelet } from "./kubelet.js";
-import { layouts } from "./layouts.js";
-import { network } from "./network.js";
-import { poolUpgrade } from "./node-upgrades.js";
-import { placeSelectors, requirements } from "./requirements.js";
-import { longhorn, storage } from "./storage.js";
-import { topology } from "./topology.js";
-import { workload } from "./workload.js";
+} from "../scalars.ts";
+import { actor } from "./actors.ts";
+import { applications } from "./applications.ts";
+import { autoscaling } from "./autoscaling.ts";
+import { CLUSTERS_MAX, cluster } from "./clusters.ts";
+import { configuration, controlPlane } from "./control-plane.ts";
+import { dataItem } from "./data.ts";
+import { descheduler } from "./descheduler.ts";
+import { externalService } from "./external.ts";
+import { failure, providerOutage } from "./failures.ts";
+import { isolationRule } from "./isolation.ts";
+import { kubelet } from "./kubelet.ts";
+import { layouts } from "./layouts.ts";
+import { network } from "./network.ts";
+import { poolUpgrade } from "./node-upgrades.ts";
+import { placeSelectors, requirements } from "./requirements.ts";
+import { longhorn, storage } from "./storage.ts";
+import { topology } from "./topology.ts";
+import { workload } from "./workload.ts";
 
 const tieBreak = oneOf(["random", "heap", "first", "name"]);
 

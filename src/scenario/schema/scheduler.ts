@@ -4,8 +4,8 @@
  * kubeconfig and extenders.
  */
 import { z } from "zod";
-import { SECOND } from "../../base/units/time.js";
-import { duration, durationUs, positiveDuration, wholeNumber } from "../scalars.js";
+import { SECOND } from "../../base/units/time.ts";
+import { duration, durationUs, positiveDuration, wholeNumber } from "../scalars.ts";
 
 const text = z.string();
 const flag = z.boolean({ error: "expected true or false" });

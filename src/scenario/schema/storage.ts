@@ -1,9 +1,9 @@
 /** The schemas of `spec.storage`, which says where the volumes of a StorageClass have their replicas, and `spec.longhorn`. */
 
 import { z } from "zod";
-import { LONGHORN_DELETION_POLICIES } from "../../kube/api/storage.js";
-import { oneOf, optional } from "../fields.js";
-import { placedStore } from "./placed-store.js";
+import { LONGHORN_DELETION_POLICIES } from "../../kube/api/storage.ts";
+import { oneOf, optional } from "../fields.ts";
+import { placedStore } from "./placed-store.ts";
 
 export const storage = z.strictObject({
   class: z

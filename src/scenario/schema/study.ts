@@ -3,11 +3,11 @@
  * `../study.ts` checks the varied field paths and values against the scenario of each variant.
  */
 import { z } from "zod";
-import { SCENARIO_API_VERSION } from "../api-version.js";
-import { optional } from "../fields.js";
-import { duration, name, path, seed, wholeNumber } from "../scalars.js";
-import { objective } from "./scenario.js";
-import { varyFields } from "./vary.js";
+import { SCENARIO_API_VERSION } from "../api-version.ts";
+import { optional } from "../fields.ts";
+import { duration, name, path, seed, wholeNumber } from "../scalars.ts";
+import { objective } from "./scenario.ts";
+import { varyFields } from "./vary.ts";
 
 export const STUDY_FILE_DEFAULTS = {
   replications: 20,

@@ -1,8 +1,8 @@
 /** The schema of `spec.topology`: sites, centres, node pools and links. */
 import { z } from "zod";
-import { CURRENCY, CURRENCY_EXPECTED } from "../../kube/machines/currencies.js";
-import { TOPOLOGY_DEFAULTS } from "../defaults.js";
-import { flag, oneOf, optional, stringMap } from "../fields.js";
+import { CURRENCY, CURRENCY_EXPECTED } from "../../kube/machines/currencies.ts";
+import { TOPOLOGY_DEFAULTS } from "../defaults.ts";
+import { flag, oneOf, optional, stringMap } from "../fields.ts";
 import {
   bandwidth,
   distribution,
@@ -13,11 +13,11 @@ import {
   positiveDuration,
   quantity,
   wholeNumber,
-} from "../scalars.js";
-import { poolDevices } from "./devices.js";
-import { nodeDisk } from "./disks.js";
-import { generalProcurement, poolProcurement } from "./procurement.js";
-import { routing } from "./routing.js";
+} from "../scalars.ts";
+import { poolDevices } from "./devices.ts";
+import { nodeDisk } from "./disks.ts";
+import { generalProcurement, poolProcurement } from "./procurement.ts";
+import { routing } from "./routing.ts";
 
 const taint = z.strictObject({
   key: z.string().min(1).describe("The taint's key."),

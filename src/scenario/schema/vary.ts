@@ -3,7 +3,7 @@
  * sweep. The field paths in `vary` are checked in variants.ts.
  */
 import { z } from "zod";
-import { oneOf, optional } from "../fields.js";
+import { oneOf, optional } from "../fields.ts";
 
 const value = z.unknown().meta({ title: "value of the field" });
 const values = z.array(value).min(1);

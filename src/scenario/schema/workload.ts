@@ -1,8 +1,8 @@
 /** The schema of `spec.workload`: manifests, arrivals, traces, rollouts and traffic. */
 import { z } from "zod";
-import { SIMULATION_LIMITS } from "../../kube/read/size-limits.js";
-import { call } from "../discovery.js";
-import { exactlyOne, flag, oneOf, optional, withExactlyOneOf } from "../fields.js";
+import { SIMULATION_LIMITS } from "../../kube/read/size-limits.ts";
+import { call } from "../discovery.ts";
+import { exactlyOne, flag, oneOf, optional, withExactlyOneOf } from "../fields.ts";
 import {
   distribution,
   duration,
@@ -18,9 +18,9 @@ import {
   rate,
   urlPath,
   wholeNumber,
-} from "../scalars.js";
-import { source } from "./check-sources.js";
-import { diskWrite } from "./disks.js";
+} from "../scalars.ts";
+import { source } from "./check-sources.ts";
+import { diskWrite } from "./disks.ts";
 import {
   clientBehaviour,
   connectionLifetime,
@@ -29,7 +29,7 @@ import {
   requestCost,
   shape,
   timings,
-} from "./load.js";
+} from "./load.ts";
 
 const arrivalProcess = exactlyOne({
   poisson: positiveRate.describe("Pods arrive as a Poisson process with this rate.").optional(),

@@ -1,24 +1,24 @@
 /** Compiles the StorageClasses whose replicas have places: those in `spec.storage`, and those that name their zones. */
-import { listText } from "../../base/words.js";
-import { type PlacedStoreModel, storageWorkersIn } from "../../cluster/applications/rules/places.js";
-import type { StorageModel } from "../../cluster/model/storage.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { isNetworkStorage } from "../../kube/api/provisioners.js";
-import type { StorageClass } from "../../kube/api/storage.js";
-import { LABEL_ZONE } from "../../kube/api/well-known.js";
-import type { PodConfiguration } from "../../kube/read/pod-configuration.js";
-import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { type ClassedClaim, classedClaimsOf } from "../../policies/framework/claim-classes.js";
-import { VolumeTable } from "../../policies/framework/volumes.js";
-import { type Centre, clusterOfCentre, type Topology } from "../../topology/topology.js";
-import { poolNeedingEveryZone } from "../applications/settings/ceph.js";
-import { addAssumption, DECIDING, KEY } from "../assumptions.js";
-import type { ObjectContext } from "../compile/objects.js";
-import { compilePlacedStore, type PlacedStoreSettings } from "../compile/placed-store.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import type { StorageInput } from "../schema/storage.js";
-import { addProblem, addUnknown, placeBelow } from "../shape.js";
-import { declaredStore, otherStorageNodes, possibleStores, runsOnWorkers } from "./products.js";
+import { listText } from "../../base/words.ts";
+import { type PlacedStoreModel, storageWorkersIn } from "../../cluster/applications/rules/places.ts";
+import type { StorageModel } from "../../cluster/model/storage.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { isNetworkStorage } from "../../kube/api/provisioners.ts";
+import type { StorageClass } from "../../kube/api/storage.ts";
+import { LABEL_ZONE } from "../../kube/api/well-known.ts";
+import type { PodConfiguration } from "../../kube/read/pod-configuration.ts";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { type ClassedClaim, classedClaimsOf } from "../../policies/framework/claim-classes.ts";
+import { VolumeTable } from "../../policies/framework/volumes.ts";
+import { type Centre, clusterOfCentre, type Topology } from "../../topology/topology.ts";
+import { poolNeedingEveryZone } from "../applications/settings/ceph.ts";
+import { addAssumption, DECIDING, KEY } from "../assumptions.ts";
+import type { ObjectContext } from "../compile/objects.ts";
+import { compilePlacedStore, type PlacedStoreSettings } from "../compile/placed-store.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import type { StorageInput } from "../schema/storage.ts";
+import { addProblem, addUnknown, placeBelow } from "../shape.ts";
+import { declaredStore, otherStorageNodes, possibleStores, runsOnWorkers } from "./products.ts";
 
 /** The number of possible sets grows exponentially with the zones, and each set is simulated. */
 const ZONES_MAX = 6;

@@ -1,15 +1,15 @@
 /** Compiles the NFS servers of Longhorn's ReadWriteMany volumes, and lists the settings that are simulated. */
-import { storageWorkersIn } from "../../cluster/applications/rules/places.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { ShareManagerModel } from "../../cluster/model/storage.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { hasOneLonghornReplica, type StorageClass } from "../../kube/api/storage.js";
-import { clusterOfCentre, type Topology } from "../../topology/topology.js";
-import type { ObjectContext } from "../compile/objects.js";
-import { assumeFact } from "../evidence/facts.js";
-import type { ScenarioFields, ScenarioSpec } from "../schema/scenario.js";
-import { addProblem } from "../shape.js";
-import { type ClusterObjects, workloadsOn } from "./compile.js";
+import { storageWorkersIn } from "../../cluster/applications/rules/places.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { ShareManagerModel } from "../../cluster/model/storage.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { hasOneLonghornReplica, type StorageClass } from "../../kube/api/storage.ts";
+import { clusterOfCentre, type Topology } from "../../topology/topology.ts";
+import type { ObjectContext } from "../compile/objects.ts";
+import { assumeFact } from "../evidence/facts.ts";
+import type { ScenarioFields, ScenarioSpec } from "../schema/scenario.ts";
+import { addProblem } from "../shape.ts";
+import { type ClusterObjects, workloadsOn } from "./compile.ts";
 
 export function withLonghornSettings(
   objects: readonly KubernetesObject[],

@@ -1,8 +1,8 @@
 /** Where the storage products put the replicas of a volume, and how these fail over. */
-import { storageWorkersIn } from "../../cluster/applications/rules/places.js";
-import type { StorageClass } from "../../kube/api/storage.js";
-import type { Centre, Topology } from "../../topology/topology.js";
-import type { PlacedStoreSettings } from "../compile/placed-store.js";
+import { storageWorkersIn } from "../../cluster/applications/rules/places.ts";
+import type { StorageClass } from "../../kube/api/storage.ts";
+import type { Centre, Topology } from "../../topology/topology.ts";
+import type { PlacedStoreSettings } from "../compile/placed-store.ts";
 
 export type ReplicaParameters = NonNullable<StorageClass["replicas"]>;
 

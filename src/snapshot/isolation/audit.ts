@@ -3,21 +3,21 @@
  * Nothing is simulated.
  */
 
-import type { IsolationRule } from "../../cluster/isolation/rules/rules.js";
+import type { IsolationRule } from "../../cluster/isolation/rules/rules.ts";
 import {
   auditSnapshot,
   type SnapshotAudit,
   snapshotWorkloads,
-} from "../../cluster/isolation/rules/snapshot.js";
-import { BadInput, stopOnErrors, type Warn } from "../../experiments/input/bad-input.js";
-import { userFiles } from "../../experiments/input/files.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { Problems } from "../../kube/read/problems.js";
-import { compileRules } from "../../scenario/compile/isolation.js";
-import { compileTopology } from "../../scenario/compile/topology.js";
-import { parseScenario } from "../../scenario/scenario.js";
-import type { Topology } from "../../topology/topology.js";
-import { openSnapshot, type SnapshotFiles } from "../queries/open-snapshot.js";
+} from "../../cluster/isolation/rules/snapshot.ts";
+import { BadInput, stopOnErrors, type Warn } from "../../experiments/input/bad-input.ts";
+import { userFiles } from "../../experiments/input/files.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { compileRules } from "../../scenario/compile/isolation.ts";
+import { compileTopology } from "../../scenario/compile/topology.ts";
+import { parseScenario } from "../../scenario/scenario.ts";
+import type { Topology } from "../../topology/topology.ts";
+import { openSnapshot, type SnapshotFiles } from "../queries/open-snapshot.ts";
 
 export interface AuditQuery extends Pick<SnapshotFiles, "renderings"> {
   readonly snapshot: readonly string[];

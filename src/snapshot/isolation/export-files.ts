@@ -3,18 +3,18 @@
  * original manifests with the fields added.
  */
 
-import { parseSubject } from "../../base/metrics/subject.js";
-import { isMapping, valueAt } from "../../base/units/plain-data.js";
-import { formatQuantity } from "../../base/units/quantity.js";
-import { taintOf } from "../../cluster/isolation/rules/fields.js";
-import { applyChanges, changesOf, type SpecChange } from "../../cluster/isolation/rules/manifests.js";
-import type { IsolationModel } from "../../cluster/isolation/rules/model.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { apiVersionOf } from "../../kube/read/api-groups.js";
-import { componentYaml } from "../../kube/read/kustomize-component.js";
-import { writeYaml } from "../../kube/read/yaml.js";
-import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { LABEL_RACK } from "../../topology/topology.js";
+import { parseSubject } from "../../base/metrics/subject.ts";
+import { isMapping, valueAt } from "../../base/units/plain-data.ts";
+import { formatQuantity } from "../../base/units/quantity.ts";
+import { taintOf } from "../../cluster/isolation/rules/fields.ts";
+import { applyChanges, changesOf, type SpecChange } from "../../cluster/isolation/rules/manifests.ts";
+import type { IsolationModel } from "../../cluster/isolation/rules/model.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { apiVersionOf } from "../../kube/read/api-groups.ts";
+import { componentYaml } from "../../kube/read/kustomize-component.ts";
+import { writeYaml } from "../../kube/read/yaml.ts";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { LABEL_RACK } from "../../topology/topology.ts";
 
 type JsonObject = Readonly<Record<string, unknown>>;
 

@@ -1,12 +1,12 @@
 /** Exports a scenario's isolation rules as the Kubernetes fields that enforce them. */
 
-import { BadInput } from "../../experiments/input/bad-input.js";
-import { chosenCluster } from "../../experiments/input/cluster-choice.js";
-import { compileAndValidate, openScenario } from "../../experiments/input/open-scenario.js";
-import { writtenManifests } from "../../experiments/input/written-manifests.js";
-import { formatProblem } from "../../kube/read/problems.js";
-import type { TextFile } from "../../kube/read/texts.js";
-import { IsolationExport } from "./export-files.js";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import { chosenCluster } from "../../experiments/input/cluster-choice.ts";
+import { compileAndValidate, openScenario } from "../../experiments/input/open-scenario.ts";
+import { writtenManifests } from "../../experiments/input/written-manifests.ts";
+import { formatProblem } from "../../kube/read/problems.ts";
+import type { TextFile } from "../../kube/read/texts.ts";
+import { IsolationExport } from "./export-files.ts";
 
 export interface IsolationExportOptions {
   /**

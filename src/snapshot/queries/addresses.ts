@@ -3,18 +3,18 @@
  * the scenario uses.
  */
 
-import { wholeValue } from "../../base/units/quantity.js";
+import { wholeValue } from "../../base/units/quantity.ts";
 import {
   type AddressUseRow,
   addressUse,
   servicesWithAddress,
-} from "../../cluster/container-network/rules/addresses/needs.js";
-import { capacityOf } from "../../cluster/container-network/rules/addresses/plan.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import { chosenCluster } from "../../experiments/input/cluster-choice.js";
-import { compileAndValidate, openScenario } from "../../experiments/input/open-scenario.js";
-import { formatProblem, Problems } from "../../kube/read/problems.js";
-import { compileAddresses } from "../../scenario/addresses.js";
+} from "../../cluster/container-network/rules/addresses/needs.ts";
+import { capacityOf } from "../../cluster/container-network/rules/addresses/plan.ts";
+import { BadInput } from "../../experiments/input/bad-input.ts";
+import { chosenCluster } from "../../experiments/input/cluster-choice.ts";
+import { compileAndValidate, openScenario } from "../../experiments/input/open-scenario.ts";
+import { formatProblem, Problems } from "../../kube/read/problems.ts";
+import { compileAddresses } from "../../scenario/addresses.ts";
 
 export interface AddressUsage {
   readonly ranges: readonly { readonly for: string; readonly range: string }[];

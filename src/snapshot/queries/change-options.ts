@@ -1,9 +1,9 @@
 /** Changes to apply to a snapshot before it is queried. The names are those of the command-line flags. */
 
-import { stopOrWarn, type Warn } from "../../experiments/input/bad-input.js";
-import { Problems } from "../../kube/read/problems.js";
-import { type ChangedSnapshot, likeRunningPods, whatIf } from "../../placement/what-if.js";
-import type { OpenedSnapshot } from "./scenario-snapshot.js";
+import { stopOrWarn, type Warn } from "../../experiments/input/bad-input.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { type ChangedSnapshot, likeRunningPods, whatIf } from "../../placement/what-if.ts";
+import type { OpenedSnapshot } from "./scenario-snapshot.ts";
 
 export interface ChangeOptions {
   /** Manifests to apply. */

@@ -1,18 +1,18 @@
 /** Explains why the pods of a snapshot are Pending, or on which node the scheduler would place a pod. */
 
-import { withNamespace } from "../../base/metrics/subject.js";
-import { unknownName, unknownValue, type Warn } from "../../experiments/input/bad-input.js";
-import { presentState } from "../../kube/rules/snapshot/present-state.js";
-import { PlacementCluster } from "../../placement/cluster.js";
-import type { HeldPod } from "../../placement/displacement.js";
-import { admitWorkloads, type QueuedWorkload } from "../../placement/queues.js";
-import { scheduleAfterChanges, withReturnsHeld } from "../../placement/schedule-after-changes.js";
-import { Explainer, type Explanation } from "../explain.js";
-import { type AutoscalerOptions, autoscalerDryRun } from "./autoscaler/dry-run.js";
-import { restricted, withLaunches } from "./autoscaler/explanations.js";
-import type { DryRun } from "./autoscaler/types.js";
-import { type ChangeOptions, changedSnapshot, hasChanges } from "./change-options.js";
-import { openSnapshot, type SnapshotFiles } from "./open-snapshot.js";
+import { withNamespace } from "../../base/metrics/subject.ts";
+import { unknownName, unknownValue, type Warn } from "../../experiments/input/bad-input.ts";
+import { presentState } from "../../kube/rules/snapshot/present-state.ts";
+import { PlacementCluster } from "../../placement/cluster.ts";
+import type { HeldPod } from "../../placement/displacement.ts";
+import { admitWorkloads, type QueuedWorkload } from "../../placement/queues.ts";
+import { scheduleAfterChanges, withReturnsHeld } from "../../placement/schedule-after-changes.ts";
+import { Explainer, type Explanation } from "../explain.ts";
+import { type AutoscalerOptions, autoscalerDryRun } from "./autoscaler/dry-run.ts";
+import { restricted, withLaunches } from "./autoscaler/explanations.ts";
+import type { DryRun } from "./autoscaler/types.ts";
+import { type ChangeOptions, changedSnapshot, hasChanges } from "./change-options.ts";
+import { openSnapshot, type SnapshotFiles } from "./open-snapshot.ts";
 
 export interface ExplainQuery extends Omit<SnapshotFiles, "settled">, ChangeOptions, AutoscalerOptions {
   /** `namespace/name`. Default: every Pending pod. */

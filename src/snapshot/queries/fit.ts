@@ -1,15 +1,15 @@
 /** Counts how many more pods of a kind fit into a cluster, and where. */
 
-import { BadInput, stopOnErrors, unknownName } from "../../experiments/input/bad-input.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { Pod } from "../../kube/api/pods.js";
-import { fileSource } from "../../kube/read/files.js";
-import { Problems } from "../../kube/read/problems.js";
-import type { PlacementCluster } from "../../placement/cluster.js";
-import { withSamplePod } from "../../placement/expand.js";
-import { likeRunningPods, whatIf } from "../../placement/what-if.js";
-import { type Headroom, headroomFor, nextPods } from "../headroom.js";
-import { readObjects } from "../read.js";
+import { BadInput, stopOnErrors, unknownName } from "../../experiments/input/bad-input.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { Pod } from "../../kube/api/pods.ts";
+import { fileSource } from "../../kube/read/files.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import type { PlacementCluster } from "../../placement/cluster.ts";
+import { withSamplePod } from "../../placement/expand.ts";
+import { likeRunningPods, whatIf } from "../../placement/what-if.ts";
+import { type Headroom, headroomFor, nextPods } from "../headroom.ts";
+import { readObjects } from "../read.ts";
 
 /**
  * Counts how many more copies of each wanted pod fit into the cluster. The counts are independent: each

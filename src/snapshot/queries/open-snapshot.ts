@@ -1,28 +1,28 @@
 /** Reads the inputs of the analyses that place pods without simulating time. */
 
-import type { Micros } from "../../base/units/time.js";
-import { BadInput, stopOnErrors, stopOrWarn, type Warn } from "../../experiments/input/bad-input.js";
-import { userFiles } from "../../experiments/input/files.js";
-import { withRenderedSources } from "../../experiments/input/render-sources.js";
-import { describesDevices } from "../../kube/api/devices.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
+import type { Micros } from "../../base/units/time.ts";
+import { BadInput, stopOnErrors, stopOrWarn, type Warn } from "../../experiments/input/bad-input.ts";
+import { userFiles } from "../../experiments/input/files.ts";
+import { withRenderedSources } from "../../experiments/input/render-sources.ts";
+import { describesDevices } from "../../kube/api/devices.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
 import {
   clusterVersionOf,
   DEFAULT_KUBERNETES_VERSION,
   type KubernetesVersion,
-} from "../../kube/api/version.js";
-import type { FileSource, Renderings } from "../../kube/read/file-source.js";
-import { Problems } from "../../kube/read/problems.js";
-import { readYaml } from "../../kube/read/yaml-reader.js";
-import { PriorityClasses } from "../../kube/rules/admission.js";
-import { VOLUME_KINDS } from "../../placement/cluster.js";
-import type { ProfileSpec } from "../../policies/framework/profile-spec.js";
-import { defaultProfile } from "../../policies/profiles.js";
-import { POLICY_REGISTRY } from "../../policies/registry.js";
-import { parseScenario } from "../../scenario/scenario.js";
-import { readSchedulerConfiguration } from "../../scenario/scheduler-configuration.js";
-import { type ReadObjects, readObjects } from "../read.js";
-import { isScenario, type OpenedSnapshot, scenarioSnapshot } from "./scenario-snapshot.js";
+} from "../../kube/api/version.ts";
+import type { FileSource, Renderings } from "../../kube/read/file-source.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { readYaml } from "../../kube/read/yaml-reader.ts";
+import { PriorityClasses } from "../../kube/rules/admission.ts";
+import { VOLUME_KINDS } from "../../placement/cluster.ts";
+import type { ProfileSpec } from "../../policies/framework/profile-spec.ts";
+import { defaultProfile } from "../../policies/profiles.ts";
+import { POLICY_REGISTRY } from "../../policies/registry.ts";
+import { parseScenario } from "../../scenario/scenario.ts";
+import { readSchedulerConfiguration } from "../../scenario/scheduler-configuration.ts";
+import { type ReadObjects, readObjects } from "../read.ts";
+import { isScenario, type OpenedSnapshot, scenarioSnapshot } from "./scenario-snapshot.ts";
 
 export interface SnapshotFiles {
   readonly snapshot: readonly string[];

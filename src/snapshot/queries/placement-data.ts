@@ -1,7 +1,7 @@
 /** Formats the pod placements that `seatrial schedule` computes as CSV and as JSON. */
 
-import { csvChunks } from "../../experiments/results/csv.js";
-import type { PlacementReport, PlacementRow } from "./placement-report.js";
+import { csvChunks } from "../../experiments/results/csv.ts";
+import type { PlacementReport, PlacementRow } from "./placement-report.ts";
 
 export function placementCsv({ rows }: PlacementReport): string {
   return [...csvChunks(csvTable(rows))].join("");

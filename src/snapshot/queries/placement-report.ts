@@ -1,17 +1,17 @@
 /** Reports where each pod is scheduled after what-if changes to a snapshot, such as a drain or a lost zone. */
 
-import { parseNamespacedName } from "../../base/metrics/subject.js";
-import { placeOf } from "../../kube/read/snapshot.js";
-import type { PlacementCluster } from "../../placement/cluster.js";
-import type { DisplacedPods } from "../../placement/displacement.js";
-import type { QueuedWorkload } from "../../placement/queues.js";
-import type { ScheduledChanges } from "../../placement/schedule-after-changes.js";
-import type { ChangedSnapshot } from "../../placement/what-if.js";
-import { withObstacles } from "../../policies/framework/obstacles.js";
-import { constraintOf } from "../../report/phrases/constraints.js";
-import { Explainer } from "../explain.js";
-import type { ZoneUtilisation } from "../utilisation.js";
-import type { DryRun } from "./autoscaler/types.js";
+import { parseNamespacedName } from "../../base/metrics/subject.ts";
+import { placeOf } from "../../kube/read/snapshot.ts";
+import type { PlacementCluster } from "../../placement/cluster.ts";
+import type { DisplacedPods } from "../../placement/displacement.ts";
+import type { QueuedWorkload } from "../../placement/queues.ts";
+import type { ScheduledChanges } from "../../placement/schedule-after-changes.ts";
+import type { ChangedSnapshot } from "../../placement/what-if.ts";
+import { withObstacles } from "../../policies/framework/obstacles.ts";
+import { constraintOf } from "../../report/phrases/constraints.ts";
+import { Explainer } from "../explain.ts";
+import type { ZoneUtilisation } from "../utilisation.ts";
+import type { DryRun } from "./autoscaler/types.ts";
 
 export interface PlacementRow {
   readonly namespace: string;

@@ -1,15 +1,15 @@
 /** Writes placed pods as manifests: the simulated fields of the pod spec as its author wrote them, plus `spec.nodeName`. */
 
-import { mappingAt } from "../../base/units/plain-data.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { Pod } from "../../kube/api/pods.js";
-import { reducedManifest, reducedYaml } from "../../kube/read/reduce/reduce.js";
-import { controllerKeyOf, keyOf } from "../../kube/rules/snapshot/controllers.js";
-import { isWorkload } from "../../kube/rules/workload-kinds.js";
-import type { PlacementCluster } from "../../placement/cluster.js";
-import { isDaemonPod } from "../../placement/nodes.js";
-import type { RawObject, ReadObjects } from "../read.js";
-import type { PlacementRow } from "./placement-report.js";
+import { mappingAt } from "../../base/units/plain-data.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { Pod } from "../../kube/api/pods.ts";
+import { reducedManifest, reducedYaml } from "../../kube/read/reduce/reduce.ts";
+import { controllerKeyOf, keyOf } from "../../kube/rules/snapshot/controllers.ts";
+import { isWorkload } from "../../kube/rules/workload-kinds.ts";
+import type { PlacementCluster } from "../../placement/cluster.ts";
+import { isDaemonPod } from "../../placement/nodes.ts";
+import type { RawObject, ReadObjects } from "../read.ts";
+import type { PlacementRow } from "./placement-report.ts";
 
 /** A List of the pods that were placed, in the order of the rows. `objects` supplies the owner references. */
 export function podsYaml(

@@ -1,15 +1,15 @@
 /** Inspects one run by simulating it again. The command line and the web page share these functions. */
 
-import type { Micros } from "../../base/units/time.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import type { Model, PolicyModel } from "../../cluster/model/model.js";
-import { type NodeView, simulateNodeViews } from "../../cluster/node-views/node-views.js";
-import { objectsAt } from "../../cluster/store/objects-at.js";
-import { unknownValue } from "../../experiments/input/bad-input.js";
-import { PlacementCluster } from "../../placement/cluster.js";
-import { loadPolicy } from "../../policies/load.js";
-import { registryWith } from "../../policies/registry.js";
-import { Explainer, type Explanation } from "../explain.js";
+import type { Micros } from "../../base/units/time.ts";
+import { clustersOf } from "../../cluster/model/clusters.ts";
+import type { Model, PolicyModel } from "../../cluster/model/model.ts";
+import { type NodeView, simulateNodeViews } from "../../cluster/node-views/node-views.ts";
+import { objectsAt } from "../../cluster/store/objects-at.ts";
+import { unknownValue } from "../../experiments/input/bad-input.ts";
+import { PlacementCluster } from "../../placement/cluster.ts";
+import { loadPolicy } from "../../policies/load.ts";
+import { registryWith } from "../../policies/registry.ts";
+import { Explainer, type Explanation } from "../explain.ts";
 
 /** One run: a compiled scenario, one of its policies, and a replication. */
 export interface InspectedRun {

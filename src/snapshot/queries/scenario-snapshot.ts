@@ -3,25 +3,25 @@
  * manifests, which are either Pending or already scheduled.
  */
 
-import { assumptionPhrases } from "../../base/released-assumptions.js";
-import { decodeText } from "../../base/units/text.js";
-import { formatDuration, type Micros } from "../../base/units/time.js";
-import { objectsAt } from "../../cluster/store/objects-at.js";
-import { BadInput, stopOrWarn, type Warn } from "../../experiments/input/bad-input.js";
-import { chosenCluster } from "../../experiments/input/cluster-choice.js";
-import { declaredKind } from "../../experiments/input/file-kind.js";
-import { writtenManifests } from "../../experiments/input/written-manifests.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import { DEFAULT_KUBERNETES_VERSION, type KubernetesVersion } from "../../kube/api/version.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import { storageAssumptions } from "../../kube/rules/storage-assumptions.js";
-import { PlanCluster } from "../../placement/pools/plan-cluster.js";
-import type { ProfileSpec } from "../../policies/framework/profile-spec.js";
-import { assumedDisks } from "../../scenario/compile/assumed-disks.js";
-import { loadScenario } from "../../scenario/compile/compile.js";
-import type { ScenarioFile } from "../../scenario/scenario.js";
-import { movedPod } from "../changes.js";
-import type { RawObject, ReadObjects } from "../read.js";
+import { assumptionPhrases } from "../../base/released-assumptions.ts";
+import { decodeText } from "../../base/units/text.ts";
+import { formatDuration, type Micros } from "../../base/units/time.ts";
+import { objectsAt } from "../../cluster/store/objects-at.ts";
+import { BadInput, stopOrWarn, type Warn } from "../../experiments/input/bad-input.ts";
+import { chosenCluster } from "../../experiments/input/cluster-choice.ts";
+import { declaredKind } from "../../experiments/input/file-kind.ts";
+import { writtenManifests } from "../../experiments/input/written-manifests.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { DEFAULT_KUBERNETES_VERSION, type KubernetesVersion } from "../../kube/api/version.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import { storageAssumptions } from "../../kube/rules/storage-assumptions.ts";
+import { PlanCluster } from "../../placement/pools/plan-cluster.ts";
+import type { ProfileSpec } from "../../policies/framework/profile-spec.ts";
+import { assumedDisks } from "../../scenario/compile/assumed-disks.ts";
+import { loadScenario } from "../../scenario/compile/compile.ts";
+import type { ScenarioFile } from "../../scenario/scenario.ts";
+import { movedPod } from "../changes.ts";
+import type { RawObject, ReadObjects } from "../read.ts";
 
 /**
  * Whether the file is a Scenario. Only the start of the file is read, because it may instead be a cluster

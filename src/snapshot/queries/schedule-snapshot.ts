@@ -1,17 +1,17 @@
 /** Places the Pending pods of a snapshot after optional changes. No time passes: pods start and stop at once. */
 
-import type { Warn } from "../../experiments/input/bad-input.js";
-import { PlacementCluster } from "../../placement/cluster.js";
-import { scheduleAfterChanges, withReturnsHeld } from "../../placement/schedule-after-changes.js";
-import type { ProfileSpec } from "../../policies/framework/profile-spec.js";
-import type { Headroom } from "../headroom.js";
-import { utilisationOf } from "../utilisation.js";
-import { type AutoscalerOptions, autoscalerDryRun } from "./autoscaler/dry-run.js";
-import { type ChangeOptions, changedSnapshot, hasChanges } from "./change-options.js";
-import { headroomOfPods } from "./fit.js";
-import { openSnapshot, type SnapshotFiles } from "./open-snapshot.js";
-import { causesByMessage, type PlacementReport, placementRows } from "./placement-report.js";
-import { podsYaml } from "./pods-yaml.js";
+import type { Warn } from "../../experiments/input/bad-input.ts";
+import { PlacementCluster } from "../../placement/cluster.ts";
+import { scheduleAfterChanges, withReturnsHeld } from "../../placement/schedule-after-changes.ts";
+import type { ProfileSpec } from "../../policies/framework/profile-spec.ts";
+import type { Headroom } from "../headroom.ts";
+import { utilisationOf } from "../utilisation.ts";
+import { type AutoscalerOptions, autoscalerDryRun } from "./autoscaler/dry-run.ts";
+import { type ChangeOptions, changedSnapshot, hasChanges } from "./change-options.ts";
+import { headroomOfPods } from "./fit.ts";
+import { openSnapshot, type SnapshotFiles } from "./open-snapshot.ts";
+import { causesByMessage, type PlacementReport, placementRows } from "./placement-report.ts";
+import { podsYaml } from "./pods-yaml.ts";
 
 export interface ScheduleQuery
   extends Omit<SnapshotFiles, "settled" | "at">,

@@ -2,13 +2,13 @@
 import { cpSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { ROOT, Workspace } from "../../app/cli/harness.js";
-import { detailsProblems } from "./details.js";
-import { type Command, PARTS } from "./parts.js";
-import { mismatches, readRightAnswer } from "./right-answer.js";
-import { runReportIn, serviceTableProblems } from "./service-table.js";
-import { transcript } from "./transcript.js";
-import { writtenFiles } from "./written-files.js";
+import { ROOT, Workspace } from "../../app/cli/harness.ts";
+import { detailsProblems } from "./details.ts";
+import { type Command, PARTS } from "./parts.ts";
+import { mismatches, readRightAnswer } from "./right-answer.ts";
+import { runReportIn, serviceTableProblems } from "./service-table.ts";
+import { transcript } from "./transcript.ts";
+import { writtenFiles } from "./written-files.ts";
 
 const ANSWERS = join(ROOT, "test/answers");
 

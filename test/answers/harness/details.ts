@@ -1,6 +1,6 @@
 /** What must hold for the `--details` of every scenario: it has all of the first screen, cuts nothing, and repeats nothing. */
-import { type DisplayNames, displayed, withDisplayNames } from "../../../src/base/display-names.js";
-import { valuesAt } from "./json-path.js";
+import { type DisplayNames, displayed, withDisplayNames } from "../../../src/base/display-names.ts";
+import { valuesAt } from "./json-path.ts";
 
 interface Outputs {
   /** The first screen. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { mismatches, readRightAnswer } from "./right-answer.js";
+import { mismatches, readRightAnswer } from "./right-answer.ts";
 
 const HEAD = "arguments: scenario.yaml\ncalculation: 50 s + 300 s.\nexitCode: 1\n";
 const rows = [

@@ -2,9 +2,9 @@
 import { isDeepStrictEqual } from "node:util";
 import { parse } from "yaml";
 import { z } from "zod";
-import type { CommandResult } from "../../app/cli/harness.js";
-import { valuesAt } from "./json-path.js";
-import type { WrittenFile } from "./written-files.js";
+import type { CommandResult } from "../../app/cli/harness.ts";
+import { valuesAt } from "./json-path.ts";
+import type { WrittenFile } from "./written-files.ts";
 
 export interface Outcome extends CommandResult {
   /** What `--json` would print. Bad input and `init` have none. */

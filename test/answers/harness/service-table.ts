@@ -1,11 +1,11 @@
 /** What must hold for the table of services in every report of a run: it agrees with the verdict, and its runs can be shown. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ReportData } from "../../../src/report/data/report.js";
-import type { RunReport } from "../../../src/report/data/run.js";
-import type { CellState } from "../../../src/report/data/service-states.js";
-import type { ObjectiveResult } from "../../../src/report/summary/types.js";
-import { valuesAt } from "./json-path.js";
+import type { ReportData } from "../../../src/report/data/report.ts";
+import type { RunReport } from "../../../src/report/data/run.ts";
+import type { CellState } from "../../../src/report/data/service-states.ts";
+import type { ObjectiveResult } from "../../../src/report/summary/types.ts";
+import { valuesAt } from "./json-path.ts";
 
 /** Returns undefined unless a command has written the report of a run below `folder`. */
 export function runReportIn(folder: string): RunReport | undefined {

@@ -1,7 +1,7 @@
 /** Formats a command's outcome as the text of `output.txt`. */
-import { isObject, valuesAt } from "./json-path.js";
-import type { Parts } from "./parts.js";
-import type { Outcome } from "./right-answer.js";
+import { isObject, valuesAt } from "./json-path.ts";
+import type { Parts } from "./parts.ts";
+import type { Outcome } from "./right-answer.ts";
 
 const WIDTH = 120;
 /** Enough to show a millisecond in a minute, and few enough to hide the order of floating-point additions. */

@@ -1,8 +1,8 @@
 /** Tests how a scenario's IP address ranges are checked. Each is refused with its line number, gets a warning, or is accepted. */
 import { describe, expect, it } from "vitest";
-import { formatProblem } from "../../../src/kube/read/problems.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { PLACEMENT } from "./harness.js";
+import { formatProblem } from "../../../src/kube/read/problems.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import { PLACEMENT } from "./harness.ts";
 
 const SCENARIO = PLACEMENT.replace("manifests: [pods.yaml]", "objects: []");
 

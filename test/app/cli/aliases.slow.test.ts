@@ -1,6 +1,6 @@
 /** Tests that the synonyms of flags and values work. */
 import { afterAll, describe, expect, it } from "vitest";
-import { deployment, Workspace } from "./harness.js";
+import { deployment, Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,8 +1,8 @@
 /** Tests the dry run of the node autoscalers in `schedule` and `explain`. */
 import { afterAll, describe, expect, it } from "vitest";
-import type { DryRun } from "../../../src/snapshot/queries/autoscaler/types.js";
-import { type Json, nodeJson, podJson } from "../../snapshot/support.js";
-import { Workspace } from "./harness.js";
+import type { DryRun } from "../../../src/snapshot/queries/autoscaler/types.ts";
+import { type Json, nodeJson, podJson } from "../../snapshot/support.ts";
+import { Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

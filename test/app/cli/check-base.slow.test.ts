@@ -2,12 +2,12 @@ import { existsSync, readdirSync, readFileSync, readlinkSync, symlinkSync } from
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { baseCommit } from "../../../src/app/cli/base-commit.js";
-import type { CheckReview } from "../../../src/base/check/review.js";
-import { baselineOf } from "../../../src/migration/baseline.js";
-import { configText } from "../../report/check/results.js";
-import { commit, git, weakApplication } from "./git-repository.js";
-import { Workspace } from "./harness.js";
+import { baseCommit } from "../../../src/app/cli/base-commit.ts";
+import type { CheckReview } from "../../../src/base/check/review.ts";
+import { baselineOf } from "../../../src/migration/baseline.ts";
+import { configText } from "../../report/check/results.ts";
+import { commit, git, weakApplication } from "./git-repository.ts";
+import { Workspace } from "./harness.ts";
 
 let workspace: Workspace;
 let repo: string;

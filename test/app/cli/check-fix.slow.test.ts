@@ -3,9 +3,9 @@ import { chownSync, linkSync, mkdirSync, statSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { applyPatch } from "diff";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { CheckReview } from "../../../src/base/check/review.js";
-import { application } from "../../check/fixes/applications.js";
-import { Workspace } from "./harness.js";
+import type { CheckReview } from "../../../src/base/check/review.ts";
+import { application } from "../../check/fixes/applications.ts";
+import { Workspace } from "./harness.ts";
 
 const SERVER = application("web");
 const SINGLETON = application("invoicer", { spec: { strategy: { type: "Recreate" } } });

@@ -1,7 +1,7 @@
 /** The cases of `seatrial check --fix` that edit nothing. */
 import { afterAll, expect, it } from "vitest";
-import { workloadOf } from "../../small-scenario.js";
-import { Workspace } from "./harness.js";
+import { workloadOf } from "../../small-scenario.ts";
+import { Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -2,9 +2,9 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { parse } from "yaml";
-import { app, chart } from "../../check/repository/in-memory.js";
-import { isOnPath } from "../../real-api-server.js";
-import { Workspace } from "./harness.js";
+import { app, chart } from "../../check/repository/in-memory.ts";
+import { isOnPath } from "../../real-api-server.ts";
+import { Workspace } from "./harness.ts";
 
 let workspace: Workspace;
 

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { CheckReview } from "../../../src/base/check/review.js";
-import { configText } from "../../report/check/results.js";
-import { Workspace } from "./harness.js";
+import type { CheckReview } from "../../../src/base/check/review.ts";
+import { configText } from "../../report/check/results.ts";
+import { Workspace } from "./harness.ts";
 
 const LEDGER = `apiVersion: apps/v1
 kind: StatefulSet

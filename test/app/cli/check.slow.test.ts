@@ -2,9 +2,9 @@ import { chmodSync, cpSync, lstatSync, mkdirSync, renameSync, statSync, symlinkS
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { CheckReview } from "../../../src/base/check/review.js";
-import { configText } from "../../report/check/results.js";
-import { deployment, ROOT, Workspace } from "./harness.js";
+import type { CheckReview } from "../../../src/base/check/review.ts";
+import { configText } from "../../report/check/results.ts";
+import { deployment, ROOT, Workspace } from "./harness.ts";
 
 let workspace: Workspace;
 const pathOf = (file: string): string => join(workspace.folder, file);

@@ -1,7 +1,7 @@
 /** Runs the commands on scenarios with several clusters. A node holds four pods. */
 import { afterAll, describe, expect, it } from "vitest";
-import { writeYaml } from "../../../src/kube/read/yaml.js";
-import { simulateOneSeed } from "../../capacity/one-seed.js";
+import { writeYaml } from "../../../src/kube/read/yaml.ts";
+import { simulateOneSeed } from "../../capacity/one-seed.ts";
 import {
   CITY,
   MAIN,
@@ -10,9 +10,9 @@ import {
   serviceOf,
   twoClusters,
   WORKLOAD,
-} from "../../cluster/cluster-set/support.js";
-import { nodePool, workloadOf } from "../../small-scenario.js";
-import { Workspace } from "./harness.js";
+} from "../../cluster/cluster-set/support.ts";
+import { nodePool, workloadOf } from "../../small-scenario.ts";
+import { Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { POLICY_REGISTRY } from "../../../src/policies/registry.js";
-import { deployment, PLACEMENT, RESULT_FILES, ROOT, Workspace } from "./harness.js";
+import { POLICY_REGISTRY } from "../../../src/policies/registry.ts";
+import { deployment, PLACEMENT, RESULT_FILES, ROOT, Workspace } from "./harness.ts";
 
 let workspace: Workspace;
 

@@ -1,7 +1,7 @@
 /** Tests commands whose current folder is deleted. */
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { deployment, Workspace } from "./harness.js";
+import { deployment, Workspace } from "./harness.ts";
 
 // Node.js remembers the path of the current folder until the next call of chdir.
 it.each([

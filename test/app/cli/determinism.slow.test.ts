@@ -5,14 +5,14 @@
  */
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { formatDuration, MINUTE, SECOND } from "../../../src/base/units/time.js";
-import type { Model } from "../../../src/cluster/model/model.js";
-import { ISOLATION_FILES } from "../../../src/experiments/results/isolation-tables.js";
-import { fileSource } from "../../../src/kube/read/files.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { loadEtcdStudy } from "../../../src/scenario/etcd-study/etcd-study.js";
+import { formatDuration, MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import type { Model } from "../../../src/cluster/model/model.ts";
+import { ISOLATION_FILES } from "../../../src/experiments/results/isolation-tables.ts";
+import { fileSource } from "../../../src/kube/read/files.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import { loadEtcdStudy } from "../../../src/scenario/etcd-study/etcd-study.ts";
 import { shippedScenarios, shippedStudies } from "../../../tools/digests/cases.mjs";
-import { ROOT, Workspace } from "./harness.js";
+import { ROOT, Workspace } from "./harness.ts";
 
 const IN_OWN_PROCESS = "node-failure-defaults";
 const IS_NIGHTLY = process.env.SEATRIAL_SCENARIOS === "all";

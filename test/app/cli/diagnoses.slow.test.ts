@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { parse } from "csv-parse/sync";
 import { afterAll, expect, it } from "vitest";
-import { ROOT, Workspace } from "./harness.js";
+import { ROOT, Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -2,8 +2,8 @@
 import { parse } from "csv-parse/sync";
 import { stringify } from "csv-stringify/sync";
 import { afterAll, expect, it } from "vitest";
-import { nodePool, serviceOf, workloadOf, writeScenario } from "../../small-scenario.js";
-import { Workspace } from "./harness.js";
+import { nodePool, serviceOf, workloadOf, writeScenario } from "../../small-scenario.ts";
+import { Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

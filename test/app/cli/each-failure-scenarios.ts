@@ -1,9 +1,9 @@
 /** Small scenarios for the tests of `--each-failure`. */
 import { resolve } from "node:path";
-import { withUnwritten } from "../../../src/experiments/input/files.js";
-import { openScenario } from "../../../src/experiments/input/open-scenario.js";
-import type { ScenarioOptions } from "../../../src/experiments/input/options.js";
-import { compileWithFailures } from "../../../src/outages/compile-failures.js";
+import { withUnwritten } from "../../../src/experiments/input/files.ts";
+import { openScenario } from "../../../src/experiments/input/open-scenario.ts";
+import type { ScenarioOptions } from "../../../src/experiments/input/options.ts";
+import { compileWithFailures } from "../../../src/outages/compile-failures.ts";
 
 export const pool = (count: number): string =>
   `nodePools: [{ name: w, count: ${count}, allocatable: { cpu: "8", memory: 32Gi } }]`;

@@ -1,11 +1,11 @@
 /** Tests `--each-failure` by simulation. */
 import { afterAll, describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { MINUTE } from "../../../src/base/units/time.js";
-import type { ScenarioModel } from "../../../src/cluster/model/model.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { compiledFrom, oneZone, scenario, workload } from "./each-failure-scenarios.js";
-import { Workspace } from "./harness.js";
+import { present } from "../../../src/base/assert.ts";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import type { ScenarioModel } from "../../../src/cluster/model/model.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { compiledFrom, oneZone, scenario, workload } from "./each-failure-scenarios.ts";
+import { Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

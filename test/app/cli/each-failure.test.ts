@@ -1,10 +1,10 @@
 import { afterAll, describe, expect, it } from "vitest";
-import { DAY, HOUR, MINUTE } from "../../../src/base/units/time.js";
-import type { ScenarioModel } from "../../../src/cluster/model/model.js";
-import type { ScenarioOptions } from "../../../src/experiments/input/options.js";
-import { formatProblem } from "../../../src/kube/read/problems.js";
-import { compiledFrom, oneZone, pool, scenario, TWO_REGIONS } from "./each-failure-scenarios.js";
-import { Workspace } from "./harness.js";
+import { DAY, HOUR, MINUTE } from "../../../src/base/units/time.ts";
+import type { ScenarioModel } from "../../../src/cluster/model/model.ts";
+import type { ScenarioOptions } from "../../../src/experiments/input/options.ts";
+import { formatProblem } from "../../../src/kube/read/problems.ts";
+import { compiledFrom, oneZone, pool, scenario, TWO_REGIONS } from "./each-failure-scenarios.ts";
+import { Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { GBK_TABLE } from "../../kube/hand-made-workbooks.js";
-import { Workspace } from "./harness.js";
+import { GBK_TABLE } from "../../kube/hand-made-workbooks.ts";
+import { Workspace } from "./harness.ts";
 
 describe("--encoding", () => {
   const workspace = new Workspace();

@@ -1,6 +1,6 @@
 /** End-to-end tests of `seatrial etcd`, and of how the other commands handle an EtcdStudy. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { Workspace } from "./harness.js";
+import { Workspace } from "./harness.ts";
 
 const STUDY = `apiVersion: seatrial.dev/v1alpha1
 kind: EtcdStudy

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { ROOT, readPage } from "../../docs/pages.js";
+import { ROOT, readPage } from "../../docs/pages.ts";
 
 const PAGE = "docs/how-to/explain-pending-pods.md";
 

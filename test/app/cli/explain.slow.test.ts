@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { Explanation } from "../../../src/snapshot/explain.js";
-import { deployment, PLACEMENT, ROOT, Workspace } from "./harness.js";
+import type { Explanation } from "../../../src/snapshot/explain.ts";
+import { deployment, PLACEMENT, ROOT, Workspace } from "./harness.ts";
 
 const CLUSTER = readFileSync(join(ROOT, "docs/examples/cluster.yaml"), "utf8");
 

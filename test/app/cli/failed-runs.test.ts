@@ -1,11 +1,11 @@
 /** Tests who is named as the source of a run's error. */
 import { expect, it } from "vitest";
-import { reportFailures } from "../../../src/app/cli/failed-runs.js";
-import type { Terminal } from "../../../src/app/cli/terminal.js";
-import { PolicyRunError } from "../../../src/base/policy-run-error.js";
-import { LivelockError } from "../../../src/engine/simulation.js";
-import { policyFileIfThrownIn } from "../../../src/experiments/runner/experiment.js";
-import { partly } from "../../hand-made.js";
+import { reportFailures } from "../../../src/app/cli/failed-runs.ts";
+import type { Terminal } from "../../../src/app/cli/terminal.ts";
+import { PolicyRunError } from "../../../src/base/policy-run-error.ts";
+import { LivelockError } from "../../../src/engine/simulation.ts";
+import { policyFileIfThrownIn } from "../../../src/experiments/runner/experiment.ts";
+import { partly } from "../../hand-made.ts";
 
 it.each([
   ["a program's invalid answer", new PolicyRunError("a.py", [], "bad"), "a.py", "a.py"],

@@ -1,6 +1,6 @@
 /** Makes Git repositories for the tests of `check --base`. */
 import { execFileSync } from "node:child_process";
-import { manifestText } from "../../../tools/generators/applications.js";
+import { manifestText } from "../../../tools/generators/applications.ts";
 
 const IDENTITY = ["-c", "user.name=Test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false"];
 

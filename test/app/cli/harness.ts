@@ -12,11 +12,11 @@ import {
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import { main } from "../../../src/app/cli/program.js";
-import type { Terminal } from "../../../src/app/cli/terminal.js";
-import { RECORD_FILE } from "../../../src/experiments/results/file-record.js";
-import { type Line, plainText } from "../../../src/report/terminal/styles.js";
-import { WORKER_COMMANDS } from "../../worker-commands.js";
+import { main } from "../../../src/app/cli/program.ts";
+import type { Terminal } from "../../../src/app/cli/terminal.ts";
+import { RECORD_FILE } from "../../../src/experiments/results/file-record.ts";
+import { type Line, plainText } from "../../../src/report/terminal/styles.ts";
+import { WORKER_COMMANDS } from "../../worker-commands.ts";
 
 export const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 export const MAIN = join(ROOT, "dist/cli/main.js");

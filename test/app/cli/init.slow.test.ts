@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { MINUTE } from "../../../src/base/units/time.js";
-import type { ScenarioModel } from "../../../src/cluster/model/model.js";
-import { fileSource } from "../../../src/kube/read/files.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { isOnPath } from "../../real-api-server.js";
-import { deployment, SERVICE, Workspace } from "./harness.js";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import type { ScenarioModel } from "../../../src/cluster/model/model.ts";
+import { fileSource } from "../../../src/kube/read/files.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import { isOnPath } from "../../real-api-server.ts";
+import { deployment, SERVICE, Workspace } from "./harness.ts";
 
 let workspace: Workspace;
 beforeAll(() => {

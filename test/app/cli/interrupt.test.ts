@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import { describe, expect, it } from "vitest";
-import { ROOT } from "./harness.js";
+import { ROOT } from "./harness.ts";
 
 const moduleUrl = (path: string): string => JSON.stringify(pathToFileURL(join(ROOT, "build/src", path)).href);
 

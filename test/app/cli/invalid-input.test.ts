@@ -5,12 +5,12 @@
 import { truncateSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { FILE_LIMIT } from "../../../src/base/file-limit.js";
-import { userFiles } from "../../../src/experiments/input/files.js";
-import { type ByteRange, fileSource } from "../../../src/kube/read/files.js";
-import { readDocuments } from "../../../src/kube/read/json-documents.js";
-import { Problems } from "../../../src/kube/read/problems.js";
-import { deployment, PLACEMENT, ROOT, Workspace } from "./harness.js";
+import { FILE_LIMIT } from "../../../src/base/file-limit.ts";
+import { userFiles } from "../../../src/experiments/input/files.ts";
+import { type ByteRange, fileSource } from "../../../src/kube/read/files.ts";
+import { readDocuments } from "../../../src/kube/read/json-documents.ts";
+import { Problems } from "../../../src/kube/read/problems.ts";
+import { deployment, PLACEMENT, ROOT, Workspace } from "./harness.ts";
 
 let workspace: Workspace;
 

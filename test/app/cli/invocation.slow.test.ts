@@ -2,10 +2,10 @@ import { execFileSync } from "node:child_process";
 import { chmodSync, mkdirSync, realpathSync, symlinkSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { withExamplesFor } from "../../../src/app/cli/help.js";
-import { invocationOf } from "../../../src/app/cli/invocation.js";
-import { commandLine, withProgram } from "../../../src/base/command-line.js";
-import { deployment, MAIN, PLACEMENT, Workspace } from "./harness.js";
+import { withExamplesFor } from "../../../src/app/cli/help.ts";
+import { invocationOf } from "../../../src/app/cli/invocation.ts";
+import { commandLine, withProgram } from "../../../src/base/command-line.ts";
+import { deployment, MAIN, PLACEMENT, Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 const root = realpathSync(workspace.folder);

@@ -1,9 +1,9 @@
 import { afterAll, expect, it } from "vitest";
-import { openScenarioExperiment } from "../../../src/app/experiments/scenario-experiment.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import type { ExperimentInputOptions } from "../../../src/experiments/input/options.js";
-import { runPlan } from "../../../src/experiments/runner/runner.js";
-import { Workspace } from "./harness.js";
+import { openScenarioExperiment } from "../../../src/app/experiments/scenario-experiment.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import type { ExperimentInputOptions } from "../../../src/experiments/input/options.ts";
+import { runPlan } from "../../../src/experiments/runner/runner.ts";
+import { Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,7 +1,7 @@
 /** Imports logs in the Standard Workload Format, and compares their replay with calculations by hand. */
 import { afterAll, describe, expect, it } from "vitest";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { Workspace } from "./harness.js";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -5,9 +5,9 @@ import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parseAllDocuments } from "yaml";
-import { VERSION } from "../../../src/base/version.js";
-import { type ApiServer, hasApiServer, START_TIMEOUT_MS, startApiServer } from "../../real-api-server.js";
-import { deployment, PLACEMENT, ROOT, Workspace } from "./harness.js";
+import { VERSION } from "../../../src/base/version.ts";
+import { type ApiServer, hasApiServer, START_TIMEOUT_MS, startApiServer } from "../../real-api-server.ts";
+import { deployment, PLACEMENT, ROOT, Workspace } from "./harness.ts";
 
 /** The shell and the kubelet both give a meaning to some characters of this name. */
 const STUDY_FILE = "in put/it's $(HOME) $$.yaml";

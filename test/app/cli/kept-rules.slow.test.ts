@@ -2,8 +2,8 @@
 
 import { readFileSync } from "node:fs";
 import { afterAll, describe, expect, it } from "vitest";
-import { nodePool, workloadOf, writeScenario } from "../../small-scenario.js";
-import { Workspace } from "./harness.js";
+import { nodePool, workloadOf, writeScenario } from "../../small-scenario.ts";
+import { Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

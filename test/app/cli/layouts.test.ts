@@ -3,7 +3,7 @@
  * command compares how the layouts recover from their failures.
  */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { Workspace } from "./harness.js";
+import { Workspace } from "./harness.ts";
 
 let workspace: Workspace;
 beforeAll(() => {

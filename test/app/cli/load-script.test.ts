@@ -3,9 +3,9 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, afterEach, describe, expect, it, vi } from "vitest";
-import { cacheFileOf, loadScript } from "../../../src/app/cli/start/load-script.js";
-import { builtFile } from "../../../src/base/package-files.js";
-import { Workspace } from "./harness.js";
+import { cacheFileOf, loadScript } from "../../../src/app/cli/start/load-script.ts";
+import { builtFile } from "../../../src/base/package-files.ts";
+import { Workspace } from "./harness.ts";
 
 interface Exports {
   answer(): number;

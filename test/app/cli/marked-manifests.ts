@@ -1,13 +1,13 @@
 /** Puts a marker into every free-text field of generated manifests that the simulation does not need. */
 import { gunzipSync } from "node:zlib";
-import { isMapping } from "../../../src/base/units/plain-data.js";
-import { RandomStreams } from "../../../src/engine/random.js";
+import { isMapping } from "../../../src/base/units/plain-data.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
 import {
   generateApplication,
   WEAKNESSES,
   type WeaknessName,
-} from "../../../tools/generators/applications.js";
-import { generateSnapshot } from "../../../tools/generators/clusters.js";
+} from "../../../tools/generators/applications.ts";
+import { generateSnapshot } from "../../../tools/generators/clusters.ts";
 
 export type Manifest = Record<string, unknown>;
 

@@ -4,8 +4,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { nodePool, serviceOf, workloadOf, writeScenario } from "../../small-scenario.js";
-import { Workspace } from "./harness.js";
+import { nodePool, serviceOf, workloadOf, writeScenario } from "../../small-scenario.ts";
+import { Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

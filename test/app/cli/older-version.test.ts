@@ -1,8 +1,8 @@
 /** The folder `stored-by-0.1.0` holds a killed study and two shards, exactly as release 0.1.0 wrote them. */
 import { cpSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { VERSION } from "../../../src/base/version.js";
-import { Workspace } from "./harness.js";
+import { VERSION } from "../../../src/base/version.ts";
+import { Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 const run = (...args: string[]) => workspace.inProcess("run", "study.yaml", "--workers", "0", ...args);

@@ -1,10 +1,10 @@
 /** Tests `run --failure` against the run of all failures. */
 import { afterAll, describe, expect, it } from "vitest";
-import type { Summary } from "../../../src/report/summary/types.js";
-import { limitSamples } from "../../assessment/challenge/few-samples.js";
-import { HOST, rto, specOf, spread, textOf, ZONE } from "../../assessment/challenge/support.js";
-import { app } from "../../outages/company.js";
-import { Workspace } from "./harness.js";
+import type { Summary } from "../../../src/report/summary/types.ts";
+import { limitSamples } from "../../assessment/challenge/few-samples.ts";
+import { HOST, rto, specOf, spread, textOf, ZONE } from "../../assessment/challenge/support.ts";
+import { app } from "../../outages/company.ts";
+import { Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,7 +1,7 @@
 import { chmodSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { deployment, PLACEMENT, Workspace } from "./harness.js";
+import { deployment, PLACEMENT, Workspace } from "./harness.ts";
 
 describe.skipIf(process.platform === "win32")("--open", () => {
   let workspace: Workspace;

@@ -1,7 +1,7 @@
 /** Checks the reference of output files against the files that each kind of experiment writes. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { outputReference } from "../../docs/pages.js";
-import { deployment, PLACEMENT, Workspace } from "./harness.js";
+import { outputReference } from "../../docs/pages.ts";
+import { deployment, PLACEMENT, Workspace } from "./harness.ts";
 
 const page = outputReference();
 

@@ -1,13 +1,13 @@
 /** `seatrial plan` prints its answer before it turns to the second answer, or to the side questions of `--layouts` and `--range`. */
 import { join, resolve } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { main } from "../../../src/app/cli/program.js";
-import { planCapacity, planVerdict } from "../../../src/app/experiments/plan.js";
-import type { CapacityPlan } from "../../../src/capacity/plan-capacity.js";
-import { plainText } from "../../../src/report/terminal/styles.js";
-import { CITY, rpo, scenarioOfCompany } from "../../capacity/designs/support.js";
-import { nodePool, sizedWorkload, writeScenario } from "../../small-scenario.js";
-import { Workspace } from "./harness.js";
+import { main } from "../../../src/app/cli/program.ts";
+import { planCapacity, planVerdict } from "../../../src/app/experiments/plan.ts";
+import type { CapacityPlan } from "../../../src/capacity/plan-capacity.ts";
+import { plainText } from "../../../src/report/terminal/styles.ts";
+import { CITY, rpo, scenarioOfCompany } from "../../capacity/designs/support.ts";
+import { nodePool, sizedWorkload, writeScenario } from "../../small-scenario.ts";
+import { Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -2,7 +2,7 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { planDesign } from "../../../src/app/experiments/plan-design.js";
+import { planDesign } from "../../../src/app/experiments/plan-design.ts";
 import {
   CITY,
   type Company,
@@ -11,10 +11,10 @@ import {
   rpo,
   rto,
   scenarioOfCompany,
-} from "../../capacity/designs/support.js";
-import { readPage } from "../../docs/pages.js";
-import { cutTables, NO_BROWSER, useBrowser } from "../../report/browser.js";
-import { Workspace } from "./harness.js";
+} from "../../capacity/designs/support.ts";
+import { readPage } from "../../docs/pages.ts";
+import { cutTables, NO_BROWSER, useBrowser } from "../../report/browser.ts";
+import { Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -4,16 +4,16 @@
  */
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { findPlan } from "../../../src/capacity/plan-capacity.js";
-import type { PlanOptions } from "../../../src/capacity/plan-options.js";
-import { monthsCsv } from "../../../src/report/data/plan-months.js";
-import { ordersCsv } from "../../../src/report/data/plan-orders.js";
-import { planLines, rangeLines } from "../../../src/report/terminal/plan.js";
-import { plainText } from "../../../src/report/terminal/styles.js";
-import { prose, sentenceWith } from "../../printed-text.js";
-import { Workspace } from "./harness.js";
-import { type Changes, writeTwelveNodes } from "./twelve-nodes.js";
+import { present } from "../../../src/base/assert.ts";
+import { findPlan } from "../../../src/capacity/plan-capacity.ts";
+import type { PlanOptions } from "../../../src/capacity/plan-options.ts";
+import { monthsCsv } from "../../../src/report/data/plan-months.ts";
+import { ordersCsv } from "../../../src/report/data/plan-orders.ts";
+import { planLines, rangeLines } from "../../../src/report/terminal/plan.ts";
+import { plainText } from "../../../src/report/terminal/styles.ts";
+import { prose, sentenceWith } from "../../printed-text.ts";
+import { Workspace } from "./harness.ts";
+import { type Changes, writeTwelveNodes } from "./twelve-nodes.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

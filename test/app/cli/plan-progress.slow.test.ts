@@ -1,15 +1,15 @@
 /** The searches of a plan report running totals, and leave out of their runs what they do not read. */
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { planProgress } from "../../../src/app/cli/plan-progress.js";
-import { planCapacity } from "../../../src/app/experiments/plan.js";
-import { planDesign } from "../../../src/app/experiments/plan-design.js";
-import type { PlanHooks } from "../../../src/capacity/plan-options.js";
-import type { RunCounts } from "../../../src/experiments/runner/run-counter.js";
-import { rto, specOf, textOf } from "../../assessment/challenge/support.js";
-import { app } from "../../outages/company.js";
-import { nodePool } from "../../small-scenario.js";
-import { Workspace } from "./harness.js";
+import { planProgress } from "../../../src/app/cli/plan-progress.ts";
+import { planCapacity } from "../../../src/app/experiments/plan.ts";
+import { planDesign } from "../../../src/app/experiments/plan-design.ts";
+import type { PlanHooks } from "../../../src/capacity/plan-options.ts";
+import type { RunCounts } from "../../../src/experiments/runner/run-counter.ts";
+import { rto, specOf, textOf } from "../../assessment/challenge/support.ts";
+import { app } from "../../outages/company.ts";
+import { nodePool } from "../../small-scenario.ts";
+import { Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,7 +1,7 @@
 /** Tests the options and fields that `seatrial plan` refuses. */
 import { afterAll, expect, it } from "vitest";
-import { Workspace } from "./harness.js";
-import { type Changes, writeTwelveNodes } from "./twelve-nodes.js";
+import { Workspace } from "./harness.ts";
+import { type Changes, writeTwelveNodes } from "./twelve-nodes.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,12 +1,12 @@
 /** `plan` must find the same node count as a brute-force search, and the commands that it prints must confirm it. */
 import { afterAll, describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import type { MultiPoolReport } from "../../../src/capacity/multi-pool-report.js";
-import { compile, evaluateObjectives, fileSource, parseScenario, runExperiment } from "../../../src/index.js";
-import { sampleNoHistory } from "../../assessment/challenge/no-history.js";
-import { simulateOneSeed } from "../../capacity/one-seed.js";
-import { argumentsOf } from "../../printed-text.js";
-import { deployment, PLACEMENT, SERVICE, Workspace } from "./harness.js";
+import { present } from "../../../src/base/assert.ts";
+import type { MultiPoolReport } from "../../../src/capacity/multi-pool-report.ts";
+import { compile, evaluateObjectives, fileSource, parseScenario, runExperiment } from "../../../src/index.ts";
+import { sampleNoHistory } from "../../assessment/challenge/no-history.ts";
+import { simulateOneSeed } from "../../capacity/one-seed.ts";
+import { argumentsOf } from "../../printed-text.ts";
+import { deployment, PLACEMENT, SERVICE, Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it } from "vitest";
-import { deployment, Workspace } from "./harness.js";
+import { deployment, Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -2,8 +2,8 @@
 import { cpSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { argumentsOf } from "../../printed-text.js";
-import { deployment, PLACEMENT, RESULT_FILES, ROOT, Workspace } from "./harness.js";
+import { argumentsOf } from "../../printed-text.ts";
+import { deployment, PLACEMENT, RESULT_FILES, ROOT, Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 workspace.write("scenario.yaml", PLACEMENT);

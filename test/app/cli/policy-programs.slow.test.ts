@@ -1,10 +1,10 @@
 /** Tests policies that run as child processes. All programs but the Python example are written in JavaScript. */
 import { join } from "node:path";
 import { afterAll, beforeEach, describe, expect, it, vi } from "vitest";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { Session, stopSessionsOf } from "../../../src/policies/programs/session.js";
-import { isOnPath } from "../../real-api-server.js";
-import { deployment, ROOT, Workspace } from "./harness.js";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { Session, stopSessionsOf } from "../../../src/policies/programs/session.ts";
+import { isOnPath } from "../../real-api-server.ts";
+import { deployment, ROOT, Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 const NODE = JSON.stringify(process.execPath);

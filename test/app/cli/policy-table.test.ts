@@ -1,7 +1,7 @@
 /** Tests policies.csv against the runs from which it is computed, and against the terminal and the other files. */
 import { parse } from "csv-parse/sync";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { Workspace } from "./harness.js";
+import { Workspace } from "./harness.ts";
 
 /**
  * The default policy leaves no node with 6 free cores, so a pod of search that is lost with zone a has to wait for the

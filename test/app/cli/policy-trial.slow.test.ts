@@ -1,9 +1,9 @@
 /** Tests the trial of a user's policy before the runs. */
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { openFile } from "../../../src/app/experiments/open.js";
-import { executeExperiment } from "../../../src/experiments/execution/execute.js";
-import { deployment, PLACEMENT, Workspace } from "./harness.js";
+import { openFile } from "../../../src/app/experiments/open.ts";
+import { executeExperiment } from "../../../src/experiments/execution/execute.ts";
+import { deployment, PLACEMENT, Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 

@@ -1,10 +1,10 @@
 /** Tests what a terminal shows while a check is running. */
 import { join } from "node:path";
 import { afterAll, expect, it, vi } from "vitest";
-import { main } from "../../../src/app/cli/program.js";
-import type { Terminal } from "../../../src/app/cli/terminal.js";
-import { type Line, plainText } from "../../../src/report/terminal/styles.js";
-import { deployment, SERVICE, Workspace } from "./harness.js";
+import { main } from "../../../src/app/cli/program.ts";
+import type { Terminal } from "../../../src/app/cli/terminal.ts";
+import { type Line, plainText } from "../../../src/report/terminal/styles.ts";
+import { deployment, SERVICE, Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 // Each input is checked twice.

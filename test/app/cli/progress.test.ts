@@ -1,11 +1,11 @@
 import { openSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, expect, it, onTestFinished, vi } from "vitest";
-import { logActivity, statusActivity } from "../../../src/app/cli/activity.js";
-import { soFarLine } from "../../../src/app/cli/experiment.js";
-import { ProgressDisplay } from "../../../src/app/cli/progress.js";
-import { processTerminal } from "../../../src/app/cli/terminal.js";
-import { Workspace } from "./harness.js";
+import { logActivity, statusActivity } from "../../../src/app/cli/activity.ts";
+import { soFarLine } from "../../../src/app/cli/experiment.ts";
+import { ProgressDisplay } from "../../../src/app/cli/progress.ts";
+import { processTerminal } from "../../../src/app/cli/terminal.ts";
+import { Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

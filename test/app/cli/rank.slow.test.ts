@@ -1,6 +1,6 @@
 /** Tests how `compare` ranks an imported trace: to the end of its jobs, with `--primary` and with `--until`. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { Workspace } from "./harness.js";
+import { Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

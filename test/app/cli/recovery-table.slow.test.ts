@@ -1,8 +1,8 @@
 /** Tests the recovery table and the objectives under each failure, as a user runs them. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { FailureOutcome } from "../../../src/outages/types.js";
-import type { Summary } from "../../../src/report/summary/types.js";
-import { Workspace } from "./harness.js";
+import type { FailureOutcome } from "../../../src/outages/types.ts";
+import type { Summary } from "../../../src/report/summary/types.ts";
+import { Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,7 +1,7 @@
 import { gunzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { isOnPath } from "../../real-api-server.js";
-import { Workspace } from "./harness.js";
+import { isOnPath } from "../../real-api-server.ts";
+import { Workspace } from "./harness.ts";
 
 const SECRET = `apiVersion: v1
 kind: Secret

@@ -2,12 +2,12 @@
 import { join } from "node:path";
 import { parse } from "csv-parse/sync";
 import { afterAll, describe, expect, it } from "vitest";
-import { main } from "../../../src/app/cli/program.js";
-import { limitSamples } from "../../assessment/challenge/few-samples.js";
-import { HOST, rto, specOf, spread, textOf, ZONE } from "../../assessment/challenge/support.js";
-import { app } from "../../outages/company.js";
-import { LUCKY } from "../../work/jobs.js";
-import { Workspace } from "./harness.js";
+import { main } from "../../../src/app/cli/program.ts";
+import { limitSamples } from "../../assessment/challenge/few-samples.ts";
+import { HOST, rto, specOf, spread, textOf, ZONE } from "../../assessment/challenge/support.ts";
+import { app } from "../../outages/company.ts";
+import { LUCKY } from "../../work/jobs.ts";
+import { Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

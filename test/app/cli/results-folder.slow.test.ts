@@ -5,9 +5,9 @@
 import { mkdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { openExperiment } from "../../../src/app/experiments/open.js";
-import { executeExperiment } from "../../../src/experiments/execution/execute.js";
-import { deployment, PLACEMENT, SERVICE, Workspace } from "./harness.js";
+import { openExperiment } from "../../../src/app/experiments/open.ts";
+import { executeExperiment } from "../../../src/experiments/execution/execute.ts";
+import { deployment, PLACEMENT, SERVICE, Workspace } from "./harness.ts";
 
 let workspace: Workspace;
 

@@ -5,8 +5,8 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { readRecords } from "../../../src/experiments/runner/records.js";
-import { deployment, Workspace } from "./harness.js";
+import { readRecords } from "../../../src/experiments/runner/records.ts";
+import { deployment, Workspace } from "./harness.ts";
 
 function scenario(name: string, centres: readonly string[], more = ""): string {
   const pools = 'nodePools: [{ name: w, count: 2, allocatable: { cpu: "4", memory: 8Gi } }]';

@@ -1,11 +1,11 @@
 /** Tests that no command passes by a lucky placement, and how each shows what the challenge found. */
 import { afterAll, describe, expect, it } from "vitest";
-import type { Summary } from "../../../src/report/summary/types.js";
-import { limitSamples } from "../../assessment/challenge/few-samples.js";
-import { HOST, rto, specOf, spread, textOf, ZONE } from "../../assessment/challenge/support.js";
-import { app } from "../../outages/company.js";
-import { prose, sentenceWith } from "../../printed-text.js";
-import { Workspace } from "./harness.js";
+import type { Summary } from "../../../src/report/summary/types.ts";
+import { limitSamples } from "../../assessment/challenge/few-samples.ts";
+import { HOST, rto, specOf, spread, textOf, ZONE } from "../../assessment/challenge/support.ts";
+import { app } from "../../outages/company.ts";
+import { prose, sentenceWith } from "../../printed-text.ts";
+import { Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -3,10 +3,10 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { sampleNoHistory } from "../../assessment/challenge/no-history.js";
-import { simulateOneSeed } from "../../capacity/one-seed.js";
-import { prose } from "../../printed-text.js";
-import { deployment, Workspace } from "./harness.js";
+import { sampleNoHistory } from "../../assessment/challenge/no-history.ts";
+import { simulateOneSeed } from "../../capacity/one-seed.ts";
+import { prose } from "../../printed-text.ts";
+import { deployment, Workspace } from "./harness.ts";
 
 const node = (name: string, zone: string, labels = {}) => ({
   apiVersion: "v1",

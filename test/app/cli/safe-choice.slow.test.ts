@@ -1,12 +1,12 @@
 /** The commands that choose a policy under a failure, as a user types them. */
 import { parse } from "csv-parse/sync";
 import { afterAll, describe, expect, it } from "vitest";
-import { limitSamples } from "../../assessment/challenge/few-samples.js";
-import { rto, specOf, spread, textOf, ZONE } from "../../assessment/challenge/support.js";
-import { simulateOneSeed } from "../../capacity/one-seed.js";
-import { prose, sentenceWith } from "../../printed-text.js";
-import { serviceOf, sizedWorkload, workloadOf } from "../../small-scenario.js";
-import { Workspace } from "./harness.js";
+import { limitSamples } from "../../assessment/challenge/few-samples.ts";
+import { rto, specOf, spread, textOf, ZONE } from "../../assessment/challenge/support.ts";
+import { simulateOneSeed } from "../../capacity/one-seed.ts";
+import { prose, sentenceWith } from "../../printed-text.ts";
+import { serviceOf, sizedWorkload, workloadOf } from "../../small-scenario.ts";
+import { Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

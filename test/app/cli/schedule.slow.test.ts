@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parseDocument } from "yaml";
-import { type Json, nodeJson, podJson } from "../../snapshot/support.js";
-import { ROOT, Workspace } from "./harness.js";
+import { type Json, nodeJson, podJson } from "../../snapshot/support.ts";
+import { ROOT, Workspace } from "./harness.ts";
 
 const EXAMPLE = readFileSync(join(ROOT, "docs/examples/cluster.yaml"), "utf8");
 

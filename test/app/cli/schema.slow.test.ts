@@ -3,10 +3,10 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Ajv2020, type ValidateFunction } from "ajv/dist/2020.js";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { Problems } from "../../../src/kube/read/problems.js";
-import { readYaml } from "../../../src/kube/read/yaml-reader.js";
+import { Problems } from "../../../src/kube/read/problems.ts";
+import { readYaml } from "../../../src/kube/read/yaml-reader.ts";
 import { shippedScenarios, shippedStudies } from "../../../tools/digests/cases.mjs";
-import { deployment, PLACEMENT, ROOT, Workspace } from "./harness.js";
+import { deployment, PLACEMENT, ROOT, Workspace } from "./harness.ts";
 
 let workspace: Workspace;
 let accepts: ValidateFunction;

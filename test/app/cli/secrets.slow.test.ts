@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { writeYaml } from "../../../src/kube/read/yaml.js";
-import { manifestText } from "../../../tools/generators/applications.js";
-import { seeds } from "../../check/harness.js";
-import { Workspace } from "./harness.js";
-import { MARKER, markedInput, markersIn, NUMERIC_MARKER } from "./marked-manifests.js";
+import { writeYaml } from "../../../src/kube/read/yaml.ts";
+import { manifestText } from "../../../tools/generators/applications.ts";
+import { seeds } from "../../check/harness.ts";
+import { Workspace } from "./harness.ts";
+import { MARKER, markedInput, markersIn, NUMERIC_MARKER } from "./marked-manifests.ts";
 
 let space: Workspace;
 let leaks: string[];

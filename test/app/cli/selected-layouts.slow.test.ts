@@ -1,6 +1,6 @@
 import { afterAll, expect, it } from "vitest";
-import { app } from "../../outages/company.js";
-import { Workspace } from "./harness.js";
+import { app } from "../../outages/company.ts";
+import { Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,6 +1,6 @@
 /** Tests that a study and a plan judge each failure by itself if the failures have `separateRuns`. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { Workspace } from "./harness.js";
+import { Workspace } from "./harness.ts";
 
 /** Losing the centre fails every request for half of the run, and losing the empty centre fails none. */
 const SCENARIO = `apiVersion: seatrial.dev/v1alpha1

@@ -1,5 +1,5 @@
 /** The smallest input for each command that writes results. */
-import { deployment, PLACEMENT, SERVICE, type Workspace } from "./harness.js";
+import { deployment, PLACEMENT, SERVICE, type Workspace } from "./harness.ts";
 
 export function writeSmallInputs(workspace: Workspace): void {
   const spread = "    spec:\n      nodeSelector: { kubernetes.io/os: linux }\n      containers:";

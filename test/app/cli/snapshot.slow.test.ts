@@ -1,9 +1,9 @@
 import { chmodSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import { hasApiServer, START_TIMEOUT_MS, startApiServer } from "../../real-api-server.js";
-import { node, pod, service, workload } from "../../scenario/init/fixtures.js";
-import { Workspace } from "./harness.js";
+import { hasApiServer, START_TIMEOUT_MS, startApiServer } from "../../real-api-server.ts";
+import { node, pod, service, workload } from "../../scenario/init/fixtures.ts";
+import { Workspace } from "./harness.ts";
 
 describe.skipIf(!hasApiServer)("seatrial snapshot with a real API server", () => {
   let server: Awaited<ReturnType<typeof startApiServer>>;

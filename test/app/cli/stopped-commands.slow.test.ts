@@ -6,10 +6,10 @@ import { appendFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { Command } from "commander";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { addCommands } from "../../../src/app/cli/program.js";
-import { sampleNoHistory } from "../../assessment/challenge/no-history.js";
-import { PLACEMENT, Workspace } from "./harness.js";
-import { writeSmallInputs } from "./small-inputs.js";
+import { addCommands } from "../../../src/app/cli/program.ts";
+import { sampleNoHistory } from "../../assessment/challenge/no-history.ts";
+import { PLACEMENT, Workspace } from "./harness.ts";
+import { writeSmallInputs } from "./small-inputs.ts";
 
 const workspace = new Workspace();
 sampleNoHistory();

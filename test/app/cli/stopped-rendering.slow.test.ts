@@ -2,7 +2,7 @@
 import { chmodSync, existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { afterEach, expect, it, onTestFinished, vi } from "vitest";
-import { PLACEMENT, Workspace } from "./harness.js";
+import { PLACEMENT, Workspace } from "./harness.ts";
 
 afterEach(() => vi.unstubAllEnvs());
 

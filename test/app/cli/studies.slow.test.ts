@@ -1,7 +1,7 @@
 /** End-to-end tests of studies. resume-and-shards.slow.test.ts kills and resumes one. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { sentenceWith } from "../../printed-text.js";
-import { Workspace } from "./harness.js";
+import { sentenceWith } from "../../printed-text.ts";
+import { Workspace } from "./harness.ts";
 
 const SCENARIO = `
 apiVersion: seatrial.dev/v1alpha1

@@ -1,8 +1,8 @@
 /** Tests that a study tries and judges each variant as `seatrial run` does. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { limitSamples } from "../../assessment/challenge/few-samples.js";
-import { prose, sentenceWith } from "../../printed-text.js";
-import { Workspace } from "./harness.js";
+import { limitSamples } from "../../assessment/challenge/few-samples.ts";
+import { prose, sentenceWith } from "../../printed-text.ts";
+import { Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -3,8 +3,8 @@ import { createHash } from "node:crypto";
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { argumentsOf } from "../../printed-text.js";
-import { deployment, PLACEMENT, Workspace } from "./harness.js";
+import { argumentsOf } from "../../printed-text.ts";
+import { deployment, PLACEMENT, Workspace } from "./harness.ts";
 
 const STUDY = `apiVersion: seatrial.dev/v1alpha1
 kind: EtcdStudy

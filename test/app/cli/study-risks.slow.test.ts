@@ -2,11 +2,11 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { limitSamples } from "../../assessment/challenge/few-samples.js";
-import { HOST, rto, specOf, spread, textOf, ZONE } from "../../assessment/challenge/support.js";
-import { prose } from "../../printed-text.js";
-import { serviceOf, workloadOf } from "../../small-scenario.js";
-import { Workspace } from "./harness.js";
+import { limitSamples } from "../../assessment/challenge/few-samples.ts";
+import { HOST, rto, specOf, spread, textOf, ZONE } from "../../assessment/challenge/support.ts";
+import { prose } from "../../printed-text.ts";
+import { serviceOf, workloadOf } from "../../small-scenario.ts";
+import { Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

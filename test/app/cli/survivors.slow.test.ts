@@ -1,10 +1,10 @@
 /** Tests that the answer of the placement test reaches every output, also from shards. */
 import { afterAll, expect, it } from "vitest";
-import { limitSamples } from "../../assessment/challenge/few-samples.js";
-import { rto, specOf, textOf } from "../../assessment/challenge/support.js";
-import { app } from "../../outages/company.js";
-import { prose } from "../../printed-text.js";
-import { Workspace } from "./harness.js";
+import { limitSamples } from "../../assessment/challenge/few-samples.ts";
+import { rto, specOf, textOf } from "../../assessment/challenge/support.ts";
+import { app } from "../../outages/company.ts";
+import { prose } from "../../printed-text.ts";
+import { Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

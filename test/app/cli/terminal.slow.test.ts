@@ -4,11 +4,11 @@ import { chmodSync } from "node:fs";
 import { join } from "node:path";
 import { Command } from "commander";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { addCommands, main } from "../../../src/app/cli/program.js";
-import { processTerminal } from "../../../src/app/cli/terminal.js";
-import { fittedMessage } from "../../../src/app/cli/terminal-text.js";
-import { asTextCell, fromTextCell } from "../../../src/base/csv-text.js";
-import { deployment, PLACEMENT, ROOT, Workspace } from "./harness.js";
+import { addCommands, main } from "../../../src/app/cli/program.ts";
+import { processTerminal } from "../../../src/app/cli/terminal.ts";
+import { fittedMessage } from "../../../src/app/cli/terminal-text.ts";
+import { asTextCell, fromTextCell } from "../../../src/base/csv-text.ts";
+import { deployment, PLACEMENT, ROOT, Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 const pathOf = (path: string): string => join(workspace.folder, path);

@@ -2,12 +2,12 @@ import { readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from "
 import { join, resolve } from "node:path";
 import { deserialize } from "node:v8";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { CHECKSUM_BYTES, TrialCache } from "../../../src/app/cli/trial-cache.js";
-import { cacheFolder } from "../../../src/app/cli/user-cache.js";
-import { checkManifests } from "../../../src/app/experiments/check.js";
-import type { TrialResults } from "../../../src/check/trials/types.js";
-import { weakApplication } from "./git-repository.js";
-import { Workspace } from "./harness.js";
+import { CHECKSUM_BYTES, TrialCache } from "../../../src/app/cli/trial-cache.ts";
+import { cacheFolder } from "../../../src/app/cli/user-cache.ts";
+import { checkManifests } from "../../../src/app/experiments/check.ts";
+import type { TrialResults } from "../../../src/check/trials/types.ts";
+import { weakApplication } from "./git-repository.ts";
+import { Workspace } from "./harness.ts";
 
 let space: Workspace;
 let folder: string;

@@ -1,15 +1,15 @@
 /** Tests `seatrial run --try-fixes` as a user would: by applying the edits that it states, and running again. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { isMap, isSeq, LineCounter, parseAllDocuments, stringify, visit, type YAMLMap } from "yaml";
-import { valueAt } from "../../../src/base/units/plain-data.js";
-import type { FieldEdit, Improvements } from "../../../src/remedies/improvements/types.js";
-import { effectText, unfixedText, wasTriedInVain } from "../../../src/report/improvement-text.js";
-import type { Summary } from "../../../src/report/summary/types.js";
-import { improvementLines } from "../../../src/report/terminal/improvements.js";
-import { plainText } from "../../../src/report/terminal/styles.js";
-import { sampleNoHistory } from "../../assessment/challenge/no-history.js";
-import { deployment, PLACEMENT, Workspace } from "./harness.js";
-import { type Files, SCENARIOS } from "./try-fixes-scenarios.js";
+import { valueAt } from "../../../src/base/units/plain-data.ts";
+import type { FieldEdit, Improvements } from "../../../src/remedies/improvements/types.ts";
+import { effectText, unfixedText, wasTriedInVain } from "../../../src/report/improvement-text.ts";
+import type { Summary } from "../../../src/report/summary/types.ts";
+import { improvementLines } from "../../../src/report/terminal/improvements.ts";
+import { plainText } from "../../../src/report/terminal/styles.ts";
+import { sampleNoHistory } from "../../assessment/challenge/no-history.ts";
+import { deployment, PLACEMENT, Workspace } from "./harness.ts";
+import { type Files, SCENARIOS } from "./try-fixes-scenarios.ts";
 
 type Name = keyof typeof SCENARIOS;
 

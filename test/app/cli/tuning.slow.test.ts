@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { prose, sentenceWith } from "../../printed-text.js";
-import { askScheduler, hasScheduler } from "../../real-scheduler.js";
-import { PLACEMENT, ROOT, Workspace } from "./harness.js";
+import { prose, sentenceWith } from "../../printed-text.ts";
+import { askScheduler, hasScheduler } from "../../real-scheduler.ts";
+import { PLACEMENT, ROOT, Workspace } from "./harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,7 +1,7 @@
 /** Writes variants of the scenario that the answers about months share. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT, type Workspace } from "./harness.js";
+import { ROOT, type Workspace } from "./harness.ts";
 
 const TWELVE_NODES = readFileSync(join(ROOT, "test/answers/common/twelve-nodes.yaml"), "utf8");
 

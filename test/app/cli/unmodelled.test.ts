@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, it } from "vitest";
-import type { Summary } from "../../../src/report/summary/types.js";
-import { deployment, PLACEMENT, Workspace } from "./harness.js";
+import type { Summary } from "../../../src/report/summary/types.ts";
+import { deployment, PLACEMENT, Workspace } from "./harness.ts";
 
 const RELEASE = "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: { name: redis }\n";
 const workspace = new Workspace();

@@ -2,11 +2,11 @@
 import { appendFileSync, chmodSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, delimiter, dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { RECORD_FILE } from "../../../src/experiments/results/file-record.js";
-import { sampleNoHistory } from "../../assessment/challenge/no-history.js";
-import { simulateOneSeed } from "../../capacity/one-seed.js";
-import { ROOT, Workspace } from "./harness.js";
-import { writeSmallInputs } from "./small-inputs.js";
+import { RECORD_FILE } from "../../../src/experiments/results/file-record.ts";
+import { sampleNoHistory } from "../../assessment/challenge/no-history.ts";
+import { simulateOneSeed } from "../../capacity/one-seed.ts";
+import { ROOT, Workspace } from "./harness.ts";
+import { writeSmallInputs } from "./small-inputs.ts";
 
 const workspace = new Workspace();
 const OUT = "out";

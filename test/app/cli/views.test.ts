@@ -1,6 +1,6 @@
 /** End-to-end tests of `seatrial views`. */
 import { describe, expect, it } from "vitest";
-import { Workspace } from "./harness.js";
+import { Workspace } from "./harness.ts";
 
 const SCENARIO = `
 apiVersion: seatrial.dev/v1alpha1

@@ -2,10 +2,10 @@
 import { renameSync, rmSync, symlinkSync } from "node:fs";
 import { join, relative } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { pauseAfter, WatchedInputs } from "../../../src/app/cli/watched-inputs.js";
-import { userFiles } from "../../../src/experiments/input/files.js";
-import { Disk } from "../../../src/repository/render/repository-files.js";
-import { deployment, SERVICE, Workspace } from "./harness.js";
+import { pauseAfter, WatchedInputs } from "../../../src/app/cli/watched-inputs.ts";
+import { userFiles } from "../../../src/experiments/input/files.ts";
+import { Disk } from "../../../src/repository/render/repository-files.ts";
+import { deployment, SERVICE, Workspace } from "./harness.ts";
 
 let workspace: Workspace;
 const pathOf = (path: string): string => join(workspace.folder, path);

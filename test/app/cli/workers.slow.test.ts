@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import type { Worker } from "node:worker_threads";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { main } from "../../../src/app/cli/program.js";
-import { deployment, PLACEMENT, SERVICE, Workspace } from "./harness.js";
+import { main } from "../../../src/app/cli/program.ts";
+import { deployment, PLACEMENT, SERVICE, Workspace } from "./harness.ts";
 
 vi.mock("node:os", async (original) => ({ ...(await original<object>()), availableParallelism: () => 8 }));
 

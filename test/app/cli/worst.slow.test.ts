@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { deployment, PLACEMENT, Workspace } from "./harness.js";
+import { deployment, PLACEMENT, Workspace } from "./harness.ts";
 
 let workspace: Workspace;
 beforeAll(() => {

@@ -1,9 +1,9 @@
 /** The files that a drill writes, and those that it must leave alone. */
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { compareDrill, writeSheet } from "../../../src/app/experiments/drill.js";
-import { nodePool, writeScenario } from "../../small-scenario.js";
-import { Workspace } from "../cli/harness.js";
+import { compareDrill, writeSheet } from "../../../src/app/experiments/drill.ts";
+import { nodePool, writeScenario } from "../../small-scenario.ts";
+import { Workspace } from "../cli/harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

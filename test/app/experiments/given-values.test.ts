@@ -1,8 +1,8 @@
 /** Tests which values of `--set` reach a generated scenario. */
 import { expect, it } from "vitest";
-import { valuesToWrite } from "../../../src/app/experiments/init/given-values.js";
-import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
-import type { Values } from "../../../src/repository/types.js";
+import { valuesToWrite } from "../../../src/app/experiments/init/given-values.ts";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
+import type { Values } from "../../../src/repository/types.ts";
 
 const FILES = withTexts(NO_FILES, "", [
   { path: "values.yaml", text: "ports: [{ name: a, port: 1 }, { name: b }]\n" },

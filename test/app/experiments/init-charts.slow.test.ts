@@ -1,11 +1,11 @@
 /** Tests the values with which `initScenario` and its scenario render a chart. */
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { type InitOptions, initScenario } from "../../../src/app/experiments/init/init.js";
-import { compileAndValidate, openScenario } from "../../../src/experiments/input/open-scenario.js";
-import { app, chart, type Files, object } from "../../check/repository/in-memory.js";
-import { isOnPath } from "../../real-api-server.js";
-import { repository, shareProgramRuns } from "../../repository/render/support.js";
+import { type InitOptions, initScenario } from "../../../src/app/experiments/init/init.ts";
+import { compileAndValidate, openScenario } from "../../../src/experiments/input/open-scenario.ts";
+import { app, chart, type Files, object } from "../../check/repository/in-memory.ts";
+import { isOnPath } from "../../real-api-server.ts";
+import { repository, shareProgramRuns } from "../../repository/render/support.ts";
 
 shareProgramRuns();
 

@@ -3,11 +3,11 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { type InitOptions, initScenario } from "../../../src/app/experiments/init/init.js";
-import { validateFiles } from "../../../src/app/experiments/validate.js";
-import { application } from "../../check/fixes/applications.js";
-import { object } from "../../check/repository/in-memory.js";
-import { type Files, repository } from "../../repository/render/support.js";
+import { type InitOptions, initScenario } from "../../../src/app/experiments/init/init.ts";
+import { validateFiles } from "../../../src/app/experiments/validate.ts";
+import { application } from "../../check/fixes/applications.ts";
+import { object } from "../../check/repository/in-memory.ts";
+import { type Files, repository } from "../../repository/render/support.ts";
 
 const NODE_POOL = `apiVersion: karpenter.sh/v1
 kind: NodePool

@@ -1,8 +1,8 @@
 import { afterAll, expect, it } from "vitest";
-import { planPolicies } from "../../../src/app/experiments/policy-plans.js";
-import { openScenario } from "../../../src/experiments/input/open-scenario.js";
-import { nodePool, sizedWorkload, writeScenario } from "../../small-scenario.js";
-import { Workspace } from "../cli/harness.js";
+import { planPolicies } from "../../../src/app/experiments/policy-plans.ts";
+import { openScenario } from "../../../src/experiments/input/open-scenario.ts";
+import { nodePool, sizedWorkload, writeScenario } from "../../small-scenario.ts";
+import { Workspace } from "../cli/harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,8 +1,8 @@
 import { afterAll, expect, it } from "vitest";
-import { scenarioText } from "../../cluster/applications/harness.js";
-import { DB, probed } from "../../scenario/applications/stores.js";
-import { writeScenario } from "../../small-scenario.js";
-import { Workspace } from "../cli/harness.js";
+import { scenarioText } from "../../cluster/applications/harness.ts";
+import { DB, probed } from "../../scenario/applications/stores.ts";
+import { writeScenario } from "../../small-scenario.ts";
+import { Workspace } from "../cli/harness.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type Address, formatAddress, HOME, parseAddress } from "../../../src/app/web/page/address.js";
+import { type Address, formatAddress, HOME, parseAddress } from "../../../src/app/web/page/address.ts";
 
 describe("the address of the web page", () => {
   it("gives the fields that an address omits their defaults", () => {

@@ -1,17 +1,17 @@
 /** Changes a generated study as a user does, generates it again, and looks for the user's work in the new files. */
 import { describe, expect, it } from "vitest";
-import { generateFromManifests } from "../../../src/app/web/manifests.js";
-import { carryOver } from "../../../src/app/web/study/carry-over.js";
-import { displayNamesOf } from "../../../src/app/web/study/documents.js";
-import { keyedPath } from "../../../src/app/web/study/item-keys.js";
-import type { GeneratedStudy } from "../../../src/app/web/study/messages.js";
-import { overriddenRows } from "../../../src/app/web/study/overridden-rows.js";
-import { allPlaceholderPaths } from "../../../src/app/web/study/placeholders.js";
-import { findStudy } from "../../../src/app/web/study/stored-study.js";
-import { ScenarioText } from "../../../src/app/web/values/scenario-text.js";
-import { present } from "../../../src/base/assert.js";
-import type { TextFile } from "../../../src/kube/read/texts.js";
-import { readFullYaml } from "../../../src/kube/read/yaml.js";
+import { generateFromManifests } from "../../../src/app/web/manifests.ts";
+import { carryOver } from "../../../src/app/web/study/carry-over.ts";
+import { displayNamesOf } from "../../../src/app/web/study/documents.ts";
+import { keyedPath } from "../../../src/app/web/study/item-keys.ts";
+import type { GeneratedStudy } from "../../../src/app/web/study/messages.ts";
+import { overriddenRows } from "../../../src/app/web/study/overridden-rows.ts";
+import { allPlaceholderPaths } from "../../../src/app/web/study/placeholders.ts";
+import { findStudy } from "../../../src/app/web/study/stored-study.ts";
+import { ScenarioText } from "../../../src/app/web/values/scenario-text.ts";
+import { present } from "../../../src/base/assert.ts";
+import type { TextFile } from "../../../src/kube/read/texts.ts";
+import { readFullYaml } from "../../../src/kube/read/yaml.ts";
 
 const HEADER = "name,replicas,cpu,memory,profile,calls,RTO";
 const SHOP = "shop,1,500m,1Gi,stateless,db,";

@@ -6,10 +6,10 @@ import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { changedFolder } from "../../../src/app/web/changed-scenario.js";
-import { type Change, editOf } from "../../../src/app/web/changes.js";
-import { Problems } from "../../../src/kube/read/problems.js";
-import { readYaml } from "../../../src/kube/read/yaml-reader.js";
+import { changedFolder } from "../../../src/app/web/changed-scenario.ts";
+import { type Change, editOf } from "../../../src/app/web/changes.ts";
+import { Problems } from "../../../src/kube/read/problems.ts";
+import { readYaml } from "../../../src/kube/read/yaml-reader.ts";
 
 const SCENARIOS = fileURLToPath(new URL("../../../scenarios/", import.meta.url));
 

@@ -3,10 +3,10 @@ import {
   SETTING_EXAMPLES,
   SETTINGS_TEMPLATE,
   withSetting,
-} from "../../../src/app/web/page/check-settings.js";
-import { readCheckConfig } from "../../../src/check/config.js";
-import { Problems } from "../../../src/kube/read/problems.js";
-import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
+} from "../../../src/app/web/page/check-settings.ts";
+import { readCheckConfig } from "../../../src/check/config.ts";
+import { Problems } from "../../../src/kube/read/problems.ts";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
 
 const HEAD = "apiVersion: seatrial.dev/v1alpha1\nkind: Check\n";
 

@@ -1,18 +1,18 @@
 /** The changes that the page makes in one of several clusters. */
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import { changeableOf } from "../../../src/app/web/changeable.js";
+import { changeableOf } from "../../../src/app/web/changeable.ts";
 import {
   changedFolder,
   changedScenario,
   type ScenarioChange,
-} from "../../../src/app/web/changed-scenario.js";
-import { formatAddress, HOME, parseAddress } from "../../../src/app/web/page/address.js";
-import { present } from "../../../src/base/assert.js";
-import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
-import { parseScenario } from "../../../src/scenario/scenario.js";
-import { MAIN, STANDBY, twoClusters, WEB } from "../../cluster/cluster-set/support.js";
-import { compiledOf } from "../../cluster/scenarios.js";
+} from "../../../src/app/web/changed-scenario.ts";
+import { formatAddress, HOME, parseAddress } from "../../../src/app/web/page/address.ts";
+import { present } from "../../../src/base/assert.ts";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
+import { parseScenario } from "../../../src/scenario/scenario.ts";
+import { MAIN, STANDBY, twoClusters, WEB } from "../../cluster/cluster-set/support.ts";
+import { compiledOf } from "../../cluster/scenarios.ts";
 
 const CHANGES: readonly ScenarioChange[] = [
   { kind: "scale", workload: "Deployment", name: "default/web", replicas: 3, atSeconds: 100, cluster: "dr" },

@@ -1,9 +1,9 @@
 /** The values that Settings and the inspector show at a time of a run. */
 import { describe, expect, it } from "vitest";
-import type { Changeable } from "../../../src/app/web/changeable.js";
-import { withCurrentValues } from "../../../src/app/web/current-values.js";
-import type { Playback } from "../../../src/report/playback/playback.js";
-import { partly, WEB } from "../../hand-made.js";
+import type { Changeable } from "../../../src/app/web/changeable.ts";
+import { withCurrentValues } from "../../../src/app/web/current-values.ts";
+import type { Playback } from "../../../src/report/playback/playback.ts";
+import { partly, WEB } from "../../hand-made.ts";
 
 const CLUSTER = {
   timerSeconds: { nodeMonitorGracePeriod: 50 },

@@ -4,17 +4,17 @@
  * behind the node's actual state.
  */
 import { describe, expect, it } from "vitest";
-import { changeableOf } from "../../../src/app/web/changeable.js";
-import { changedFolder } from "../../../src/app/web/changed-scenario.js";
-import type { Change } from "../../../src/app/web/changes.js";
-import { divergenceTime } from "../../../src/app/web/divergence.js";
-import { viewLanes } from "../../../src/app/web/view-lanes.js";
-import { present } from "../../../src/base/assert.js";
-import { simulateNodeViews } from "../../../src/cluster/node-views/node-views.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
-import { playbackOf } from "../../../src/report/playback/playback.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
+import { changeableOf } from "../../../src/app/web/changeable.ts";
+import { changedFolder } from "../../../src/app/web/changed-scenario.ts";
+import type { Change } from "../../../src/app/web/changes.ts";
+import { divergenceTime } from "../../../src/app/web/divergence.ts";
+import { viewLanes } from "../../../src/app/web/view-lanes.ts";
+import { present } from "../../../src/base/assert.ts";
+import { simulateNodeViews } from "../../../src/cluster/node-views/node-views.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
+import { playbackOf } from "../../../src/report/playback/playback.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
 
 const SCENARIO = `apiVersion: seatrial.dev/v1alpha1
 kind: Scenario

@@ -1,15 +1,15 @@
 /** Which alternatives a study has, how long their results last, and what the files record about a fix. */
 import { describe, expect, it } from "vitest";
-import { changeTexts } from "../../../src/app/web/changes.js";
-import { alternativesOf } from "../../../src/app/web/dossier/alternatives.js";
-import { withProposals } from "../../../src/app/web/dossier/proposals.js";
-import { AlternativeResults } from "../../../src/app/web/dossier/results.js";
-import { archiveName } from "../../../src/app/web/zip.js";
-import { present } from "../../../src/base/assert.js";
-import { NO_FILES, type TextFile, withTexts } from "../../../src/kube/read/texts.js";
-import { sourcedInputsOf } from "../../../src/report/print/inputs.js";
-import { compile } from "../../../src/scenario/compile/compile.js";
-import { parseScenario } from "../../../src/scenario/scenario.js";
+import { changeTexts } from "../../../src/app/web/changes.ts";
+import { alternativesOf } from "../../../src/app/web/dossier/alternatives.ts";
+import { withProposals } from "../../../src/app/web/dossier/proposals.ts";
+import { AlternativeResults } from "../../../src/app/web/dossier/results.ts";
+import { archiveName } from "../../../src/app/web/zip.ts";
+import { present } from "../../../src/base/assert.ts";
+import { NO_FILES, type TextFile, withTexts } from "../../../src/kube/read/texts.ts";
+import { sourcedInputsOf } from "../../../src/report/print/inputs.ts";
+import { compile } from "../../../src/scenario/compile/compile.ts";
+import { parseScenario } from "../../../src/scenario/scenario.ts";
 
 const HEAD = "apiVersion: seatrial.dev/v1alpha1\nkind: Scenario\nmetadata: { name: shop }\n";
 const SCENARIO = `${HEAD}spec:

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { themesOf } from "../../../src/app/web/page/examples.js";
+import { themesOf } from "../../../src/app/web/page/examples.ts";
 
 const SCENARIOS = fileURLToPath(new URL("../../../scenarios/", import.meta.url));
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { FinishedJobs } from "../../../src/app/web/shims/finished-jobs.js";
+import { FinishedJobs } from "../../../src/app/web/shims/finished-jobs.ts";
 
 const CAPACITY_BYTES = 100_000;
 

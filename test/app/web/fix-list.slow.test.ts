@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { accessibilityProblems, NO_BROWSER, useBrowser } from "../../report/browser.js";
-import { ROOT, Workspace } from "../cli/harness.js";
-import { button, dropFile, IDLE, PAGE, press } from "./page-driver.js";
+import { accessibilityProblems, NO_BROWSER, useBrowser } from "../../report/browser.ts";
+import { ROOT, Workspace } from "../cli/harness.ts";
+import { button, dropFile, IDLE, PAGE, press } from "./page-driver.ts";
 
 /** A PASS needs a second replica, and a node for it. */
 const INPUT = join(ROOT, "test/answers/run/fix-needs-a-node");

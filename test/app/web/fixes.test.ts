@@ -1,18 +1,18 @@
 /** What the page lists, offers and applies, for hand-made solutions. */
 import { describe, expect, it } from "vitest";
-import { changeOfFixes, openWorkOf } from "../../../src/app/web/fixes/applied.js";
-import { foundFixesOf } from "../../../src/app/web/fixes/found.js";
-import { toggled } from "../../../src/app/web/fixes/selection.js";
-import { present } from "../../../src/base/assert.js";
-import type { ApplicationModel } from "../../../src/cluster/applications/rules/model.js";
+import { changeOfFixes, openWorkOf } from "../../../src/app/web/fixes/applied.ts";
+import { foundFixesOf } from "../../../src/app/web/fixes/found.ts";
+import { toggled } from "../../../src/app/web/fixes/selection.ts";
+import { present } from "../../../src/base/assert.ts";
+import type { ApplicationModel } from "../../../src/cluster/applications/rules/model.ts";
 import type {
   Improvement,
   Improvements,
   Solution,
   SolutionChange,
-} from "../../../src/remedies/improvements/types.js";
-import { patchedFiles, textDiff } from "../../../src/remedies/patch/unified-diff.js";
-import { partly } from "../../hand-made.js";
+} from "../../../src/remedies/improvements/types.ts";
+import { patchedFiles, textDiff } from "../../../src/remedies/patch/unified-diff.ts";
+import { partly } from "../../hand-made.ts";
 
 const PATCH = textDiff("web.yaml", "replicas: 1\n", "replicas: 2\n");
 const EDIT = {

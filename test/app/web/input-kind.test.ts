@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { experimentFiles, scenarioFiles } from "../../../src/app/web/page/input-kind.js";
+import { experimentFiles, scenarioFiles } from "../../../src/app/web/page/input-kind.ts";
 
 const SCENARIO = "apiVersion: seatrial.dev/v1alpha1\nkind: Scenario\n";
 

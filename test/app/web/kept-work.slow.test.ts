@@ -3,8 +3,8 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { accessibilityProblems, NO_BROWSER, useBrowser } from "../../report/browser.js";
-import { Workspace } from "../cli/harness.js";
+import { accessibilityProblems, NO_BROWSER, useBrowser } from "../../report/browser.ts";
+import { Workspace } from "../cli/harness.ts";
 import {
   button,
   click,
@@ -17,7 +17,7 @@ import {
   press,
   saveFiles,
   sendFile,
-} from "./page-driver.js";
+} from "./page-driver.ts";
 
 const HEADER = "name,replicas,cpu,memory,profile\n";
 

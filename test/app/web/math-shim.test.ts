@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { NODE_MATH } from "../../../src/app/web/shims/math.js";
+import { NODE_MATH } from "../../../src/app/web/shims/math.ts";
 
 const EDGES = [0, 1, 0.5, 709.7, 710, 720, 744.5, 745.133, 745.134, 5e-324, 1e300, Infinity, Number.NaN];
 const SMALL_AND_LARGE = Array.from({ length: 20_000 }, (_, index) => [

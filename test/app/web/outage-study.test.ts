@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { isOutageStudy } from "../../../src/app/web/outage-study.js";
+import { isOutageStudy } from "../../../src/app/web/outage-study.ts";
 
 const RARE = "{ kind: power, scope: { eachNode: true }, timeToFailure: 1y, timeToRepair: 1h }";
 const TIMED = "{ kind: power, scope: { centre: a }, at: 5m }";

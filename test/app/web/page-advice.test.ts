@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { pageText, runOnPage } from "../../../src/app/web/page/page-advice.js";
-import type { PrintedRun } from "../../../src/report/print/dossier.js";
-import { horizonFlag } from "../../../src/report/recovery-text.js";
+import { pageText, runOnPage } from "../../../src/app/web/page/page-advice.ts";
+import type { PrintedRun } from "../../../src/report/print/dossier.ts";
+import { horizonFlag } from "../../../src/report/recovery-text.ts";
 
 const withoutFlags = (text: string): string => pageText(text, false);
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { unzipSync } from "fflate";
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
-import { ROOT, type Workspace } from "../cli/harness.js";
+import { ROOT, type Workspace } from "../cli/harness.ts";
 
 export const PAGE = join(ROOT, "dist/seatrial.html");
 /** With files that have not been opened, the page starts no simulation. */

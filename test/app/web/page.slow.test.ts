@@ -7,11 +7,11 @@ import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import { fileSource } from "../../../src/kube/read/files.js";
-import { versionLine } from "../../../src/report/terminal/version.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
+import { fileSource } from "../../../src/kube/read/files.ts";
+import { versionLine } from "../../../src/report/terminal/version.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
 import { shippedScenarios, shortHorizonUs } from "../../../tools/digests/cases.mjs";
-import { MAIN, STANDBY, twoClusters, WORKLOAD } from "../../cluster/cluster-set/support.js";
+import { MAIN, STANDBY, twoClusters, WORKLOAD } from "../../cluster/cluster-set/support.ts";
 import {
   accessibilityProblems,
   cutTables,
@@ -21,8 +21,8 @@ import {
   printedText,
   scrollsSideways,
   useBrowser,
-} from "../../report/browser.js";
-import { deployment, ROOT, SERVICE, Workspace } from "../cli/harness.js";
+} from "../../report/browser.ts";
+import { deployment, ROOT, SERVICE, Workspace } from "../cli/harness.ts";
 import {
   button,
   click,
@@ -35,7 +35,7 @@ import {
   saveFiles,
   settled,
   unfoldCommand,
-} from "./page-driver.js";
+} from "./page-driver.ts";
 
 /** `npm run nightly` sets SEATRIAL_SCENARIOS=all to run all shipped scenarios, and the first screen's command. */
 const IS_NIGHTLY = process.env.SEATRIAL_SCENARIOS === "all";

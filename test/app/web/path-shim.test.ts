@@ -1,6 +1,6 @@
 import nodePath from "node:path";
 import { describe, expect, it } from "vitest";
-import * as path from "../../../src/app/web/shims/path.js";
+import * as path from "../../../src/app/web/shims/path.ts";
 
 describe("the node:path shim", () => {
   it("returns the same results as node:path", () => {

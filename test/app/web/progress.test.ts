@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { PENDING } from "../../../src/app/experiments/pending.js";
-import { stagedProgress } from "../../../src/app/web/progress.js";
+import { PENDING } from "../../../src/app/experiments/pending.ts";
+import { stagedProgress } from "../../../src/app/web/progress.ts";
 
 function watched(parts: readonly string[]) {
   const shown: [text: string, fraction: number][] = [];

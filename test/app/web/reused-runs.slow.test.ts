@@ -4,9 +4,9 @@
  */
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import type { Change } from "../../../src/app/web/changes.js";
-import type { RunChoice, RunRequest, RunResult } from "../../../src/app/web/messages.js";
-import { PAGE } from "./page-driver.js";
+import type { Change } from "../../../src/app/web/changes.ts";
+import type { RunChoice, RunRequest, RunResult } from "../../../src/app/web/messages.ts";
+import { PAGE } from "./page-driver.ts";
 
 const SCENARIO = `apiVersion: seatrial.dev/v1alpha1
 kind: Scenario

@@ -1,7 +1,7 @@
 import { writeXlsx } from "hucre/xlsx";
 import { expect, it } from "vitest";
-import { openedFile } from "../../../src/app/web/page/accepted-files.js";
-import { savedPrices } from "../../../src/app/web/saved-prices.js";
+import { openedFile } from "../../../src/app/web/page/accepted-files.ts";
+import { savedPrices } from "../../../src/app/web/saved-prices.ts";
 
 const scenario = (prices: string) => ({
   path: "shop/scenario.yaml",

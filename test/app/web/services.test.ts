@@ -1,19 +1,19 @@
 /** The step "Services" without a browser: its editor talks to the engine's code directly. */
 
 import { describe, expect, it } from "vitest";
-import { openedFile } from "../../../src/app/web/page/accepted-files.js";
-import { savedBytes } from "../../../src/app/web/saved-bytes.js";
-import { answerServices } from "../../../src/app/web/services/answer.js";
-import { ServicesEditor } from "../../../src/app/web/services/editor.js";
-import { COLUMN_ORDER, withColumn, withMeaning, withUnit } from "../../../src/app/web/services/headers.js";
-import { products } from "../../../src/app/web/services/products.js";
-import { type Sheet, withFittedRow, withoutRows, withRows } from "../../../src/app/web/services/sheet.js";
-import { tableReadings } from "../../../src/app/web/table-readings.js";
-import { present } from "../../../src/base/assert.js";
-import { NO_FILES, type TextFile, withTexts } from "../../../src/kube/read/texts.js";
-import { readSource } from "../../../src/scenario/init/source.js";
-import type { ColumnName } from "../../../src/scenario/init/table/columns.js";
-import { workloadOf } from "../../small-scenario.js";
+import { openedFile } from "../../../src/app/web/page/accepted-files.ts";
+import { savedBytes } from "../../../src/app/web/saved-bytes.ts";
+import { answerServices } from "../../../src/app/web/services/answer.ts";
+import { ServicesEditor } from "../../../src/app/web/services/editor.ts";
+import { COLUMN_ORDER, withColumn, withMeaning, withUnit } from "../../../src/app/web/services/headers.ts";
+import { products } from "../../../src/app/web/services/products.ts";
+import { type Sheet, withFittedRow, withoutRows, withRows } from "../../../src/app/web/services/sheet.ts";
+import { tableReadings } from "../../../src/app/web/table-readings.ts";
+import { present } from "../../../src/base/assert.ts";
+import { NO_FILES, type TextFile, withTexts } from "../../../src/kube/read/texts.ts";
+import { readSource } from "../../../src/scenario/init/source.ts";
+import type { ColumnName } from "../../../src/scenario/init/table/columns.ts";
+import { workloadOf } from "../../small-scenario.ts";
 
 const HEADER = "name,replicas,cpu,memory";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { errorsOf, quorumText, rowOf, sitesOf, sketchOf } from "../../../src/app/web/values/site-rows.js";
-import { parseSites } from "../../../src/scenario/init/study/sites.js";
+import { errorsOf, quorumText, rowOf, sitesOf, sketchOf } from "../../../src/app/web/values/site-rows.ts";
+import { parseSites } from "../../../src/scenario/init/study/sites.ts";
 
 const rowsOf = (text: string) => text.split(" ").map(rowOf);
 

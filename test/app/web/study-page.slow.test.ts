@@ -8,8 +8,8 @@ import {
   polled,
   scrollsSideways,
   useBrowser,
-} from "../../report/browser.js";
-import { Workspace } from "../cli/harness.js";
+} from "../../report/browser.ts";
+import { Workspace } from "../cli/harness.ts";
 import {
   button,
   click,
@@ -24,7 +24,7 @@ import {
   runShownCommand,
   saveFiles,
   shownCommand,
-} from "./page-driver.js";
+} from "./page-driver.ts";
 
 /** The only replica needs about 6m to move. */
 const TABLE = "name,replicas,cpu,memory,profile\nshop,1,500m,1Gi,stateless\n";

@@ -1,10 +1,10 @@
 import { strToU8, zipSync } from "fflate";
 import { describe, expect, it } from "vitest";
-import { contents } from "../../../src/app/web/page/accepted-files.js";
-import { parseAddress } from "../../../src/app/web/page/address.js";
-import { type Input, Inputs } from "../../../src/app/web/page/inputs.js";
-import { studyOf } from "../../../src/app/web/page/study.js";
-import { present } from "../../../src/base/assert.js";
+import { contents } from "../../../src/app/web/page/accepted-files.ts";
+import { parseAddress } from "../../../src/app/web/page/address.ts";
+import { type Input, Inputs } from "../../../src/app/web/page/inputs.ts";
+import { studyOf } from "../../../src/app/web/page/study.ts";
+import { present } from "../../../src/base/assert.ts";
 
 const TABLE = { path: "t.csv", text: "name,replicas,cpu,memory\nweb,2,1,1Gi\n" };
 const SCENARIO = { path: "scenario.yaml", text: "apiVersion: seatrial.dev/v1alpha1\nkind: Scenario\n" };

@@ -5,11 +5,11 @@ import { join } from "node:path";
 import { readXlsx } from "hucre/xlsx";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { GBK_TABLE, workbookParts, zipped } from "../../kube/hand-made-workbooks.js";
-import { accessibilityProblems, NO_BROWSER, useBrowser } from "../../report/browser.js";
-import { workloadOf, writeScenario } from "../../small-scenario.js";
-import { Workspace } from "../cli/harness.js";
-import { button, click, IDLE, navigating, PAGE, press, runShownCommand, saveFiles } from "./page-driver.js";
+import { GBK_TABLE, workbookParts, zipped } from "../../kube/hand-made-workbooks.ts";
+import { accessibilityProblems, NO_BROWSER, useBrowser } from "../../report/browser.ts";
+import { workloadOf, writeScenario } from "../../small-scenario.ts";
+import { Workspace } from "../cli/harness.ts";
+import { button, click, IDLE, navigating, PAGE, press, runShownCommand, saveFiles } from "./page-driver.ts";
 
 describe.skipIf(NO_BROWSER)("a spreadsheet on the web page", { timeout: 120_000 }, () => {
   const open = useBrowser();

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { sortedFiles } from "../../../src/app/web/tables.js";
+import { sortedFiles } from "../../../src/app/web/tables.ts";
 
 const TABLE = "name,replicas,cpu,memory\nweb,2,1,1Gi\n";
 

@@ -1,13 +1,13 @@
 /** Takes fixes back from the files alone, as in a study that was downloaded and opened again. */
 import { describe, expect, it } from "vitest";
-import { withProposals } from "../../../src/app/web/dossier/proposals.js";
-import { generateFromManifests } from "../../../src/app/web/manifests.js";
-import { documentsOf } from "../../../src/app/web/study/documents.js";
-import { withTableCells } from "../../../src/app/web/study/overridden-rows.js";
-import { StepErrors } from "../../../src/app/web/study/step-errors.js";
-import { withoutFixes } from "../../../src/app/web/study/take-back.js";
-import type { TextFile } from "../../../src/kube/read/texts.js";
-import { deployment } from "../cli/harness.js";
+import { withProposals } from "../../../src/app/web/dossier/proposals.ts";
+import { generateFromManifests } from "../../../src/app/web/manifests.ts";
+import { documentsOf } from "../../../src/app/web/study/documents.ts";
+import { withTableCells } from "../../../src/app/web/study/overridden-rows.ts";
+import { StepErrors } from "../../../src/app/web/study/step-errors.ts";
+import { withoutFixes } from "../../../src/app/web/study/take-back.ts";
+import type { TextFile } from "../../../src/kube/read/texts.ts";
+import { deployment } from "../cli/harness.ts";
 
 const TABLE = { path: "t.csv", text: "name,replicas,cpu,memory\nshop,1,500m,1Gi\n" };
 const path = "scenario.yaml";

@@ -1,6 +1,6 @@
 /** Finds the same run before and after a change of the failures that take turns. */
 import { describe, expect, it } from "vitest";
-import { continuedRun, pairedRun, type Turn, turnsOf } from "../../../src/app/web/turns.js";
+import { continuedRun, pairedRun, type Turn, turnsOf } from "../../../src/app/web/turns.ts";
 
 const added = (name: string, atUs = 180): Turn => ({
   name,

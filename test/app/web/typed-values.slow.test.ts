@@ -6,9 +6,9 @@ import { join } from "node:path";
 import * as fc from "fast-check";
 import type { Page } from "playwright-core";
 import { afterAll, describe, expect, it } from "vitest";
-import { NO_BROWSER, useBrowser } from "../../report/browser.js";
-import { Workspace } from "../cli/harness.js";
-import { button, currentStep, downloadTo, dropFile, IDLE, PAGE, press, sendFile } from "./page-driver.js";
+import { NO_BROWSER, useBrowser } from "../../report/browser.ts";
+import { Workspace } from "../cli/harness.ts";
+import { button, currentStep, downloadTo, dropFile, IDLE, PAGE, press, sendFile } from "./page-driver.ts";
 
 const FORMS = ["Services", "Sites", "Values"] as const;
 type Form = (typeof FORMS)[number];

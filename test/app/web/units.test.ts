@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { shownText, writtenValue } from "../../../src/app/web/values/units.js";
+import { shownText, writtenValue } from "../../../src/app/web/values/units.ts";
 
 describe("the unit of a field", () => {
   it.each([

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { HOME } from "../../../src/app/web/page/address.js";
-import { withUpdatedTables } from "../../../src/app/web/page/updated-table.js";
-import { openedSheet } from "../../../src/app/web/services/open-sheet.js";
+import { HOME } from "../../../src/app/web/page/address.ts";
+import { withUpdatedTables } from "../../../src/app/web/page/updated-table.ts";
+import { openedSheet } from "../../../src/app/web/services/open-sheet.ts";
 
 const HEADER = "name,replicas,cpu,memory";
 const OLD = [`${HEADER},Profile,Local RTO (min),Pool`, "web,2,1,1Gi,,5,front", "db,3,2,8Gi,patroni,,"];

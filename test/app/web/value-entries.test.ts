@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { currencyOf, shownFields, summaryOf, withConfirmed } from "../../../src/app/web/values/entries.js";
-import type { ValueField } from "../../../src/app/web/values/fields.js";
+import { currencyOf, shownFields, summaryOf, withConfirmed } from "../../../src/app/web/values/entries.ts";
+import type { ValueField } from "../../../src/app/web/values/fields.ts";
 
 function field(id: string, text: string, more: Partial<ValueField> = {}): ValueField {
   const row = { section: "Timers", group: "Timers", table: "", subject: "", owner: "", help: "" } as const;

@@ -1,17 +1,17 @@
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { changedFolder } from "../../../src/app/web/changed-scenario.js";
-import type { Folder } from "../../../src/app/web/messages.js";
-import { enterValues } from "../../../src/app/web/values/enter.js";
-import { withConfirmed } from "../../../src/app/web/values/entries.js";
-import { formOf } from "../../../src/app/web/values/form.js";
-import type { ValueEntries } from "../../../src/app/web/values/messages.js";
-import { ScenarioText } from "../../../src/app/web/values/scenario-text.js";
-import { present } from "../../../src/base/assert.js";
-import { textDiff } from "../../../src/remedies/patch/unified-diff.js";
-import { placeholderPath } from "../../../src/scenario/assumptions.js";
-import type { ScenarioSpec } from "../../../src/scenario/schema/scenario.js";
-import { studyOf, THREE_CENTRES, tableWith } from "../../scenario/init/generated-study.js";
+import { changedFolder } from "../../../src/app/web/changed-scenario.ts";
+import type { Folder } from "../../../src/app/web/messages.ts";
+import { enterValues } from "../../../src/app/web/values/enter.ts";
+import { withConfirmed } from "../../../src/app/web/values/entries.ts";
+import { formOf } from "../../../src/app/web/values/form.ts";
+import type { ValueEntries } from "../../../src/app/web/values/messages.ts";
+import { ScenarioText } from "../../../src/app/web/values/scenario-text.ts";
+import { present } from "../../../src/base/assert.ts";
+import { textDiff } from "../../../src/remedies/patch/unified-diff.ts";
+import { placeholderPath } from "../../../src/scenario/assumptions.ts";
+import type { ScenarioSpec } from "../../../src/scenario/schema/scenario.ts";
+import { studyOf, THREE_CENTRES, tableWith } from "../../scenario/init/generated-study.ts";
 
 function folderOf(shape: string, table: string): Folder {
   return { id: "1", path: "scenario.yaml", files: studyOf(shape, table).files };

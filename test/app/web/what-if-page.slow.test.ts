@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { parse } from "csv-parse/sync";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { accessibilityProblems, NO_BROWSER, useBrowser } from "../../report/browser.js";
-import { deployment, SERVICE, Workspace } from "../cli/harness.js";
-import { button, click, dropFile, IDLE, navigating, PAGE, press } from "./page-driver.js";
+import { accessibilityProblems, NO_BROWSER, useBrowser } from "../../report/browser.ts";
+import { deployment, SERVICE, Workspace } from "../cli/harness.ts";
+import { button, click, dropFile, IDLE, navigating, PAGE, press } from "./page-driver.ts";
 
 const POOL = 'nodePools: [{ name: web, count: 1, allocatable: { cpu: "8", memory: 8Gi } }]';
 

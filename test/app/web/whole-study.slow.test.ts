@@ -2,15 +2,15 @@
 import { join } from "node:path";
 import type { Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { workbookParts, zipped } from "../../kube/hand-made-workbooks.js";
+import { workbookParts, zipped } from "../../kube/hand-made-workbooks.ts";
 import {
   accessibilityProblems,
   NO_BROWSER,
   printedBottom,
   printedText,
   useBrowser,
-} from "../../report/browser.js";
-import { Workspace } from "../cli/harness.js";
+} from "../../report/browser.ts";
+import { Workspace } from "../cli/harness.ts";
 import {
   button,
   dropFile,
@@ -20,7 +20,7 @@ import {
   press,
   runShownCommand,
   saveFiles,
-} from "./page-driver.js";
+} from "./page-driver.ts";
 
 const HEADER = ["Service", "Replicas", "CPU", "Memory", "Calls", "Technology"];
 const MARKUP = "<img src=x onerror=console.log(1)> & Co";

@@ -1,13 +1,13 @@
 import { strFromU8, unzipSync } from "fflate";
 import { readXlsx } from "hucre/xlsx";
 import { afterEach, expect, it, vi } from "vitest";
-import { openedFile } from "../../../src/app/web/page/accepted-files.js";
-import { savedBytes } from "../../../src/app/web/saved-bytes.js";
-import { zipOf } from "../../../src/app/web/zip.js";
-import { PRICES as PRICE_LIST } from "../../../src/kube/read/prices.js";
-import { XLSX_OPTIONS } from "../../../src/kube/read/xlsx.js";
-import { sheetTables } from "../../../src/kube/read/xlsx-sheets.js";
-import { GBK_TABLE, workbookParts, zipped } from "../../kube/hand-made-workbooks.js";
+import { openedFile } from "../../../src/app/web/page/accepted-files.ts";
+import { savedBytes } from "../../../src/app/web/saved-bytes.ts";
+import { zipOf } from "../../../src/app/web/zip.ts";
+import { PRICES as PRICE_LIST } from "../../../src/kube/read/prices.ts";
+import { XLSX_OPTIONS } from "../../../src/kube/read/xlsx.ts";
+import { sheetTables } from "../../../src/kube/read/xlsx-sheets.ts";
+import { GBK_TABLE, workbookParts, zipped } from "../../kube/hand-made-workbooks.ts";
 
 const FILES = [
   { path: "runs.csv", text: "a,b\n1,2\n" },

@@ -1,12 +1,12 @@
 /** Tests what the scenario's own runs leave for a challenge to refute. The runs are hand-made. */
 import { expect, it } from "vitest";
-import { FailureTrials } from "../../../src/assessment/challenge/trials.js";
-import type { ChallengeDepth } from "../../../src/assessment/depth.js";
-import { present } from "../../../src/base/assert.js";
-import type { CompactRun } from "../../../src/base/metrics/replication.js";
-import type { Objective } from "../../../src/scenario/objectives.js";
-import { failureRow, partly, QUIET_RUN, seconds, WEB } from "../../hand-made.js";
-import { company } from "../../outages/company.js";
+import { FailureTrials } from "../../../src/assessment/challenge/trials.ts";
+import type { ChallengeDepth } from "../../../src/assessment/depth.ts";
+import { present } from "../../../src/base/assert.ts";
+import type { CompactRun } from "../../../src/base/metrics/replication.ts";
+import type { Objective } from "../../../src/scenario/objectives.ts";
+import { failureRow, partly, QUIET_RUN, seconds, WEB } from "../../hand-made.ts";
+import { company } from "../../outages/company.ts";
 
 const failures = ["a", "b"].map((centre) => ({
   name: centre,

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import type { ChallengeOptions } from "../../../src/assessment/challenge/placements.js";
-import { withVolumes } from "../../cluster/applications/harness.js";
-import { app } from "../../outages/company.js";
-import { challengeOf, HOST, resultOf, rto, specOf, spread, ZONE } from "./support.js";
+import type { ChallengeOptions } from "../../../src/assessment/challenge/placements.ts";
+import { withVolumes } from "../../cluster/applications/harness.ts";
+import { app } from "../../outages/company.ts";
+import { challengeOf, HOST, resultOf, rto, specOf, spread, ZONE } from "./support.ts";
 
 const [WEB, DB] = ["deployment/default/web", "statefulset/default/db"];
 const LUCKY = app("web", 2, { pod: spread("web", HOST, "ScheduleAnyway") });

@@ -1,10 +1,10 @@
 /** Generates small companies whose survival of a centre's loss can depend on the placement. */
 
-import { present } from "../../../src/base/assert.js";
-import { RandomStreams, shuffled } from "../../../src/engine/random.js";
-import { withVolumes } from "../../cluster/applications/harness.js";
-import { app } from "../../outages/company.js";
-import { HOST, resultOf, rto, specOf, spread, ZONE } from "./support.js";
+import { present } from "../../../src/base/assert.ts";
+import { RandomStreams, shuffled } from "../../../src/engine/random.ts";
+import { withVolumes } from "../../cluster/applications/harness.ts";
+import { app } from "../../outages/company.ts";
+import { HOST, resultOf, rto, specOf, spread, ZONE } from "./support.ts";
 
 const PROFILES = ["zookeeper", "mongodb", "rabbitmq", "patroni"];
 

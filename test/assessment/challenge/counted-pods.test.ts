@@ -1,9 +1,9 @@
 /** Tests of which workloads every pod counts. Only `web` carries a load. */
 import { expect, it } from "vitest";
-import { countedPodsOf } from "../../../src/assessment/challenge/counted-pods.js";
-import type { Model } from "../../../src/cluster/model/model.js";
-import type { MovableWorkload } from "../../../src/placement/sampling/started-cluster.js";
-import type { Objective } from "../../../src/scenario/objectives.js";
+import { countedPodsOf } from "../../../src/assessment/challenge/counted-pods.ts";
+import type { Model } from "../../../src/cluster/model/model.ts";
+import type { MovableWorkload } from "../../../src/placement/sampling/started-cluster.ts";
+import type { Objective } from "../../../src/scenario/objectives.ts";
 
 const [WEB, BATCH] = ["deployment/shop/web", "deployment/shop/batch"];
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { mostCrowded } from "../../../src/assessment/challenge/crowding.js";
+import { mostCrowded } from "../../../src/assessment/challenge/crowding.ts";
 
 const SIZES = {
   workloads: new Map([

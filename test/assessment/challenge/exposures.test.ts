@@ -1,11 +1,11 @@
 /** Screens hand-made placements. A node is named by the letter of its centre, and centre c never fails. */
 import { describe, expect, it } from "vitest";
-import { isEvenShare, type PlaceExposure, WEIGHTS } from "../../../src/assessment/challenge/exposures.js";
-import type { Division } from "../../../src/assessment/challenge/places.js";
-import { Screening } from "../../../src/assessment/challenge/screening.js";
-import type { Model } from "../../../src/cluster/model/model.js";
-import type { ClusterPlacement } from "../../../src/placement/sampling/samples.js";
-import { modelWith, type Partly, partly } from "../../hand-made.js";
+import { isEvenShare, type PlaceExposure, WEIGHTS } from "../../../src/assessment/challenge/exposures.ts";
+import type { Division } from "../../../src/assessment/challenge/places.ts";
+import { Screening } from "../../../src/assessment/challenge/screening.ts";
+import type { Model } from "../../../src/cluster/model/model.ts";
+import type { ClusterPlacement } from "../../../src/placement/sampling/samples.ts";
+import { modelWith, type Partly, partly } from "../../hand-made.ts";
 
 const { fatal, role, partial } = WEIGHTS;
 

@@ -1,17 +1,17 @@
 /** Compares a whole challenge that looks for a FAIL first with its reference, which takes no shortcut and keeps no such order. */
 import { describe, expect, it } from "vitest";
-import { type AssessOptions, challengeAlone } from "../../../src/assessment/assess.js";
-import type { CertainFail } from "../../../src/assessment/challenge/certain-fail.js";
-import { assessUnderOtherLosses } from "../../../src/assessment/challenge/challenge.js";
-import { KeptSamples } from "../../../src/assessment/challenge/kept-samples.js";
-import { lossesToTry } from "../../../src/assessment/choice/policies/assess-policies.js";
-import { present } from "../../../src/base/assert.js";
-import { app } from "../../outages/company.js";
-import { countWork } from "../../work/count-work.js";
-import { LUCKY } from "../../work/jobs.js";
-import { shopOf } from "../states/shops.js";
-import { limitSamples } from "./few-samples.js";
-import { isCentreLoss, openedOf, rto, specOf, spread, ZONE } from "./support.js";
+import { type AssessOptions, challengeAlone } from "../../../src/assessment/assess.ts";
+import type { CertainFail } from "../../../src/assessment/challenge/certain-fail.ts";
+import { assessUnderOtherLosses } from "../../../src/assessment/challenge/challenge.ts";
+import { KeptSamples } from "../../../src/assessment/challenge/kept-samples.ts";
+import { lossesToTry } from "../../../src/assessment/choice/policies/assess-policies.ts";
+import { present } from "../../../src/base/assert.ts";
+import { app } from "../../outages/company.ts";
+import { countWork } from "../../work/count-work.ts";
+import { LUCKY } from "../../work/jobs.ts";
+import { shopOf } from "../states/shops.ts";
+import { limitSamples } from "./few-samples.ts";
+import { isCentreLoss, openedOf, rto, specOf, spread, ZONE } from "./support.ts";
 
 limitSamples(12, { afterHistory: 6 });
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { failureFamilies } from "../../../src/assessment/challenge/failure-families.js";
-import { overlapping, turnsOf } from "../../../src/assessment/challenge/failure-runs.js";
-import type { FailureModel } from "../../../src/cluster/model/failures.js";
-import { constant, failureModel, modelWith, seconds, TOPOLOGY } from "../../hand-made.js";
+import { failureFamilies } from "../../../src/assessment/challenge/failure-families.ts";
+import { overlapping, turnsOf } from "../../../src/assessment/challenge/failure-runs.ts";
+import type { FailureModel } from "../../../src/cluster/model/failures.ts";
+import { constant, failureModel, modelWith, seconds, TOPOLOGY } from "../../hand-made.ts";
 
 const CENTRE_B = [{ kind: "centre", centre: 1 }] as const;
 const LINK = [

@@ -1,14 +1,14 @@
 /** The search covers the failures of a file as they are written, and no others. */
 
 import { describe, expect, it } from "vitest";
-import { failureFamilies } from "../../../src/assessment/challenge/failure-families.js";
-import { turnsOf } from "../../../src/assessment/challenge/failure-runs.js";
-import { MINUTE } from "../../../src/base/units/time.js";
-import { withFields } from "../../../src/experiments/input/derived-scenario.js";
-import { riskClause, riskGroups } from "../../../src/report/risk-text.js";
-import { serviceOf, sizedWorkload, workloadOf } from "../../small-scenario.js";
-import { sampleNoHistory } from "./no-history.js";
-import { challengeOf, HOST, openedOf, resultOf, rto, samplesOf, specOf, spread, ZONE } from "./support.js";
+import { failureFamilies } from "../../../src/assessment/challenge/failure-families.ts";
+import { turnsOf } from "../../../src/assessment/challenge/failure-runs.ts";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import { withFields } from "../../../src/experiments/input/derived-scenario.ts";
+import { riskClause, riskGroups } from "../../../src/report/risk-text.ts";
+import { serviceOf, sizedWorkload, workloadOf } from "../../small-scenario.ts";
+import { sampleNoHistory } from "./no-history.ts";
+import { challengeOf, HOST, openedOf, resultOf, rto, samplesOf, specOf, spread, ZONE } from "./support.ts";
 
 sampleNoHistory();
 

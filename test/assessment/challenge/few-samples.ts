@@ -1,7 +1,7 @@
 import { beforeAll } from "vitest";
-import { HISTORIES } from "../../../src/placement/sampling/histories.js";
-import { Rehearsal } from "../../../src/placement/sampling/rehearsal.js";
-import { partly } from "../../hand-made.js";
+import { HISTORIES } from "../../../src/placement/sampling/histories.ts";
+import { Rehearsal } from "../../../src/placement/sampling/rehearsal.ts";
+import { partly } from "../../hand-made.ts";
 
 /** The samples with a higher index have the orders that are hard to pack, and are always taken. */
 const RANDOM_SAMPLES = 100;

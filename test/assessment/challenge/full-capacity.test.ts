@@ -1,10 +1,10 @@
 /** Tests an objective on the time to full capacity of `web`. Each of the centres a and b has one node with 8 CPUs. */
 import { expect, it } from "vitest";
-import { FailureTrials } from "../../../src/assessment/challenge/trials.js";
-import { present } from "../../../src/base/assert.js";
-import { seconds } from "../../hand-made.js";
-import { sizedWorkload, workloadOf } from "../../small-scenario.js";
-import { openedOf, resultOf, specOf } from "./support.js";
+import { FailureTrials } from "../../../src/assessment/challenge/trials.ts";
+import { present } from "../../../src/base/assert.ts";
+import { seconds } from "../../hand-made.ts";
+import { sizedWorkload, workloadOf } from "../../small-scenario.ts";
+import { openedOf, resultOf, specOf } from "./support.ts";
 
 const [WEB, API] = ["deployment/default/web", "deployment/default/api"];
 const [A, B] = ["a-w-0", "b-w-0"];

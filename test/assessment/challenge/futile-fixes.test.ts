@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
-import { poolLimitNeeds, raisesMinimumInVain } from "../../../src/assessment/challenge/futile-fixes.js";
-import { present } from "../../../src/base/assert.js";
-import { ChangeSet } from "../../../src/remedies/fixes/change-set.js";
-import { EditedFiles } from "../../../src/remedies/fixes/files.js";
-import type { DiagnosedNeed } from "../../../src/remedies/fixes/fix.js";
-import { FIXES } from "../../../src/remedies/fixes/table.js";
-import { failureRow, partly } from "../../hand-made.js";
-import { shopOf } from "../states/shops.js";
-import { openedOf } from "./support.js";
+import { poolLimitNeeds, raisesMinimumInVain } from "../../../src/assessment/challenge/futile-fixes.ts";
+import { present } from "../../../src/base/assert.ts";
+import { ChangeSet } from "../../../src/remedies/fixes/change-set.ts";
+import { EditedFiles } from "../../../src/remedies/fixes/files.ts";
+import type { DiagnosedNeed } from "../../../src/remedies/fixes/fix.ts";
+import { FIXES } from "../../../src/remedies/fixes/table.ts";
+import { failureRow, partly } from "../../hand-made.ts";
+import { shopOf } from "../states/shops.ts";
+import { openedOf } from "./support.ts";
 
 const WEB = "deployment/default/web";
 

@@ -1,10 +1,10 @@
 /** Tests the risks after the repair of a site and after the update of a DaemonSet, from the sample to the remedy. */
 import { expect, it } from "vitest";
-import { riskClause } from "../../../src/report/risk-text.js";
-import { app } from "../../outages/company.js";
-import { daemonDesign, TWO_SITES } from "../../placement/history-designs.js";
-import { limitSamples } from "./few-samples.js";
-import { challengeOf, specOf, spread, ZONE } from "./support.js";
+import { riskClause } from "../../../src/report/risk-text.ts";
+import { app } from "../../outages/company.ts";
+import { daemonDesign, TWO_SITES } from "../../placement/history-designs.ts";
+import { limitSamples } from "./few-samples.ts";
+import { challengeOf, specOf, spread, ZONE } from "./support.ts";
 
 limitSamples(1, { afterHistory: 1 });
 

@@ -1,12 +1,12 @@
 /** The winner of a comparison under other losses. FirstFit puts all pods on the first node of centre a. */
 
 import { describe, expect, it } from "vitest";
-import { fails } from "../../../src/assessment/label.js";
-import type { ExperimentInputOptions } from "../../../src/experiments/input/options.js";
-import { lossKindsOf } from "../../../src/outages/loss-kinds.js";
-import { serviceOf, sizedWorkload, workloadOf } from "../../small-scenario.js";
-import { limitSamples } from "./few-samples.js";
-import { openedOf, resultOf, rto, specOf, spread, ZONE } from "./support.js";
+import { fails } from "../../../src/assessment/label.ts";
+import type { ExperimentInputOptions } from "../../../src/experiments/input/options.ts";
+import { lossKindsOf } from "../../../src/outages/loss-kinds.ts";
+import { serviceOf, sizedWorkload, workloadOf } from "../../small-scenario.ts";
+import { limitSamples } from "./few-samples.ts";
+import { openedOf, resultOf, rto, specOf, spread, ZONE } from "./support.ts";
 
 limitSamples(15);
 

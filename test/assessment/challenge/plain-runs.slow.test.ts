@@ -1,7 +1,7 @@
 /** Compares the search for bad placements with its reference: many whole runs, as built and after an upgrade. */
-import { testLaw } from "../../laws/law.js";
-import { companyOf, plainMisses } from "./companies.js";
-import { resultOf } from "./support.js";
+import { testLaw } from "../../laws/law.ts";
+import { companyOf, plainMisses } from "./companies.ts";
+import { resultOf } from "./support.ts";
 
 /** The number of plain runs under each failure. */
 const SEEDS = process.env.SEATRIAL_CASES === undefined ? 6 : 20;

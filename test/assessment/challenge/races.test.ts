@@ -1,15 +1,15 @@
 /** Tests how often the search simulates a shortage whose victim depends on the order of the replacements. */
 import { range } from "d3-array";
 import { describe, expect, it } from "vitest";
-import { culpritsOf } from "../../../src/assessment/challenge/culprits.js";
-import { type PlaceExposure, WEIGHTS } from "../../../src/assessment/challenge/exposures.js";
-import type { FailureFamily } from "../../../src/assessment/challenge/failure-families.js";
-import type { Screening } from "../../../src/assessment/challenge/screening.js";
-import { FamilySearch, type PlacementTrial } from "../../../src/assessment/challenge/search.js";
-import type { TrialResult } from "../../../src/assessment/challenge/trials.js";
-import { placementFields } from "../../../src/assessment/challenge/witness.js";
-import type { OpenedScenario } from "../../../src/experiments/input/open-scenario.js";
-import { partly, QUIET_RUN } from "../../hand-made.js";
+import { culpritsOf } from "../../../src/assessment/challenge/culprits.ts";
+import { type PlaceExposure, WEIGHTS } from "../../../src/assessment/challenge/exposures.ts";
+import type { FailureFamily } from "../../../src/assessment/challenge/failure-families.ts";
+import type { Screening } from "../../../src/assessment/challenge/screening.ts";
+import { FamilySearch, type PlacementTrial } from "../../../src/assessment/challenge/search.ts";
+import type { TrialResult } from "../../../src/assessment/challenge/trials.ts";
+import { placementFields } from "../../../src/assessment/challenge/witness.ts";
+import type { OpenedScenario } from "../../../src/experiments/input/open-scenario.ts";
+import { partly, QUIET_RUN } from "../../hand-made.ts";
 
 const of = "deployment/default/web";
 const FAMILY = { aimedAt: () => ({ turn: { name: "a lost" } }) } as unknown as FailureFamily;

@@ -1,16 +1,16 @@
 /** A sample in which a tenant finds no node is replayed as it was sampled, and the answer names that weakness. */
 import { afterAll, expect, it } from "vitest";
-import { placementFields } from "../../../src/assessment/challenge/witness.js";
-import { brokenRulesIn } from "../../../src/assessment/judgement/isolation.js";
-import { present } from "../../../src/base/assert.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { compileWith } from "../../../src/experiments/input/derived-scenario.js";
-import { samplingSteps, startedIn } from "../../../src/placement/sampling/samples.js";
-import { registryWith } from "../../../src/policies/registry.js";
-import { Workspace } from "../../app/cli/harness.js";
-import { seconds } from "../../hand-made.js";
-import { app } from "../../outages/company.js";
-import { openedOf, specOf, textOf } from "./support.js";
+import { placementFields } from "../../../src/assessment/challenge/witness.ts";
+import { brokenRulesIn } from "../../../src/assessment/judgement/isolation.ts";
+import { present } from "../../../src/base/assert.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { compileWith } from "../../../src/experiments/input/derived-scenario.ts";
+import { samplingSteps, startedIn } from "../../../src/placement/sampling/samples.ts";
+import { registryWith } from "../../../src/policies/registry.ts";
+import { Workspace } from "../../app/cli/harness.ts";
+import { seconds } from "../../hand-made.ts";
+import { app } from "../../outages/company.ts";
+import { openedOf, specOf, textOf } from "./support.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

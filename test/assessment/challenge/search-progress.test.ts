@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { SearchProgress } from "../../../src/assessment/challenge/search-progress.js";
+import { SearchProgress } from "../../../src/assessment/challenge/search-progress.ts";
 
 it("counts each run once, estimates the passes that are left, and is complete only at its end", () => {
   const shown: string[] = [];

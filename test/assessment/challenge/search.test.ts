@@ -1,16 +1,16 @@
 /** Tests which placements the search simulates and what it blames, on hand-made exposures and results. */
 import { describe, expect, it } from "vitest";
-import type { OwnRunBaseline, OwnRunBaselines } from "../../../src/assessment/challenge/baselines.js";
-import { type PlaceExposure, WEIGHTS } from "../../../src/assessment/challenge/exposures.js";
-import type { FailureFamily } from "../../../src/assessment/challenge/failure-families.js";
-import { familiesToTry } from "../../../src/assessment/challenge/passes.js";
-import { FamilySearch } from "../../../src/assessment/challenge/search.js";
-import type { TrialResult } from "../../../src/assessment/challenge/trials.js";
-import { witnessFile } from "../../../src/assessment/challenge/witness.js";
-import { distinctMisses } from "../../../src/assessment/challenge/witnessed-risks.js";
-import { present } from "../../../src/base/assert.js";
-import type { SampledPlacement } from "../../../src/placement/sampling/samples.js";
-import { causeRow, failureModel, type Partly, partly, QUIET_RUN, SERVICE, seconds } from "../../hand-made.js";
+import type { OwnRunBaseline, OwnRunBaselines } from "../../../src/assessment/challenge/baselines.ts";
+import { type PlaceExposure, WEIGHTS } from "../../../src/assessment/challenge/exposures.ts";
+import type { FailureFamily } from "../../../src/assessment/challenge/failure-families.ts";
+import { familiesToTry } from "../../../src/assessment/challenge/passes.ts";
+import { FamilySearch } from "../../../src/assessment/challenge/search.ts";
+import type { TrialResult } from "../../../src/assessment/challenge/trials.ts";
+import { witnessFile } from "../../../src/assessment/challenge/witness.ts";
+import { distinctMisses } from "../../../src/assessment/challenge/witnessed-risks.ts";
+import { present } from "../../../src/base/assert.ts";
+import type { SampledPlacement } from "../../../src/placement/sampling/samples.ts";
+import { causeRow, failureModel, type Partly, partly, QUIET_RUN, SERVICE, seconds } from "../../hand-made.ts";
 
 /** The amount of each subject's exposure. */
 type Amounts = Partial<Record<keyof typeof WEIGHT_OF, number>>;

@@ -1,18 +1,18 @@
 /** Runs `--each-failure` and its challenge on small scenarios that exist only in memory. */
 
 import { resolve } from "node:path";
-import { openScenarioExperiment } from "../../../src/app/experiments/scenario-experiment.js";
-import { type ChallengeOptions, challengePlacements } from "../../../src/assessment/challenge/placements.js";
-import { startSampler } from "../../../src/assessment/challenge/screened-samples.js";
-import { present } from "../../../src/base/assert.js";
-import type { Micros } from "../../../src/base/units/time.js";
-import type { FailureModel } from "../../../src/cluster/model/failures.js";
-import { evaluateInMemory } from "../../../src/experiments/execution/in-memory.js";
-import type { Version } from "../../../src/experiments/input/derived-scenario.js";
-import { withUnwritten } from "../../../src/experiments/input/files.js";
-import { openScenario } from "../../../src/experiments/input/open-scenario.js";
-import type { ExperimentInputOptions } from "../../../src/experiments/input/options.js";
-import { compileWithFailures } from "../../../src/outages/compile-failures.js";
+import { openScenarioExperiment } from "../../../src/app/experiments/scenario-experiment.ts";
+import { type ChallengeOptions, challengePlacements } from "../../../src/assessment/challenge/placements.ts";
+import { startSampler } from "../../../src/assessment/challenge/screened-samples.ts";
+import { present } from "../../../src/base/assert.ts";
+import type { Micros } from "../../../src/base/units/time.ts";
+import type { FailureModel } from "../../../src/cluster/model/failures.ts";
+import { evaluateInMemory } from "../../../src/experiments/execution/in-memory.ts";
+import type { Version } from "../../../src/experiments/input/derived-scenario.ts";
+import { withUnwritten } from "../../../src/experiments/input/files.ts";
+import { openScenario } from "../../../src/experiments/input/open-scenario.ts";
+import type { ExperimentInputOptions } from "../../../src/experiments/input/options.ts";
+import { compileWithFailures } from "../../../src/outages/compile-failures.ts";
 
 export const ZONE = "topology.kubernetes.io/zone";
 export const HOST = "kubernetes.io/hostname";

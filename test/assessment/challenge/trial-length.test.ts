@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
-import { PlacedVersions } from "../../../src/assessment/challenge/placed-versions.js";
-import { restTimesOf } from "../../../src/assessment/challenge/trial-length.js";
-import { present } from "../../../src/base/assert.js";
-import { MINUTE } from "../../../src/base/units/time.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { app } from "../../outages/company.js";
-import { openedOf, rto, specOf } from "./support.js";
+import { PlacedVersions } from "../../../src/assessment/challenge/placed-versions.ts";
+import { restTimesOf } from "../../../src/assessment/challenge/trial-length.ts";
+import { present } from "../../../src/base/assert.ts";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { app } from "../../outages/company.ts";
+import { openedOf, rto, specOf } from "./support.ts";
 
 const WEB = "deployment/default/web";
 const LOSS = { kind: "power", scope: { centre: "a" }, at: "3m" };

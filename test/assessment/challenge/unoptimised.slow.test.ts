@@ -1,12 +1,12 @@
 /** Compares a challenge with its reference, which makes every paired run and finds every shortage. */
 import { expect, it } from "vitest";
-import { challengePlacements } from "../../../src/assessment/challenge/placements.js";
-import { present } from "../../../src/base/assert.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { app } from "../../outages/company.js";
-import { countWork } from "../../work/count-work.js";
-import { RUNBOOK } from "../../work/jobs.js";
-import { isCentreLoss, openedOf, rto, specOf } from "./support.js";
+import { challengePlacements } from "../../../src/assessment/challenge/placements.ts";
+import { present } from "../../../src/base/assert.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { app } from "../../outages/company.ts";
+import { countWork } from "../../work/count-work.ts";
+import { RUNBOOK } from "../../work/jobs.ts";
+import { isCentreLoss, openedOf, rto, specOf } from "./support.ts";
 
 async function bothChallengesOf(spec: object) {
   const { opened, version } = await openedOf(spec, true);

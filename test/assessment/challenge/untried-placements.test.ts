@@ -1,12 +1,12 @@
 /** Tests what the user learns about a suspect that the search has left open. */
 import { expect, it } from "vitest";
-import type { StartTimeSearch } from "../../../src/assessment/challenge/placements.js";
-import { untriedReason } from "../../../src/assessment/challenge/reported-risks.js";
-import { untriedPlacements } from "../../../src/assessment/challenge/untried-placements.js";
-import { decidingStep } from "../../../src/report/summary/deciding-step.js";
-import { partly, seconds } from "../../hand-made.js";
-import { app } from "../../outages/company.js";
-import { openedOf, rto, specOf } from "./support.js";
+import type { StartTimeSearch } from "../../../src/assessment/challenge/placements.ts";
+import { untriedReason } from "../../../src/assessment/challenge/reported-risks.ts";
+import { untriedPlacements } from "../../../src/assessment/challenge/untried-placements.ts";
+import { decidingStep } from "../../../src/report/summary/deciding-step.ts";
+import { partly, seconds } from "../../hand-made.ts";
+import { app } from "../../outages/company.ts";
+import { openedOf, rto, specOf } from "./support.ts";
 
 const WEB = "deployment/default/web";
 

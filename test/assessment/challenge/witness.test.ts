@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { failureFields, placementFields, witnessFile } from "../../../src/assessment/challenge/witness.js";
-import { withFields } from "../../../src/experiments/input/derived-scenario.js";
-import type { OpenedScenario } from "../../../src/experiments/input/open-scenario.js";
-import type { ScenarioSpec } from "../../../src/scenario/schema/scenario.js";
-import { constant, DB, type Partly, partly, seconds, WEB } from "../../hand-made.js";
+import { failureFields, placementFields, witnessFile } from "../../../src/assessment/challenge/witness.ts";
+import { withFields } from "../../../src/experiments/input/derived-scenario.ts";
+import type { OpenedScenario } from "../../../src/experiments/input/open-scenario.ts";
+import type { ScenarioSpec } from "../../../src/scenario/schema/scenario.ts";
+import { constant, DB, type Partly, partly, seconds, WEB } from "../../hand-made.ts";
 
 function openedWith(spec: Partly<ScenarioSpec>): OpenedScenario {
   return partly({ parsed: { scenario: { spec } } });

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { type Contenders, choose, chooseFrom } from "../../../src/assessment/choice/choose.js";
+import { type Contenders, choose, chooseFrom } from "../../../src/assessment/choice/choose.ts";
 
 /** The true cost of each candidate. Before its assessment, one seems to cost its position in this list. */
 const COSTS: Readonly<Record<string, number>> = { a: 5, b: 2.5, c: 7, d: 3 };

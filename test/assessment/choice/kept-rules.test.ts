@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { keepingRules, type RuleRecord } from "../../../src/assessment/choice/kept-rules.js";
-import { chooseByCriteria } from "../../../src/experiments/statistics/choice.js";
+import { keepingRules, type RuleRecord } from "../../../src/assessment/choice/kept-rules.ts";
+import { chooseByCriteria } from "../../../src/experiments/statistics/choice.ts";
 
 const record = (broken: string, kept: string): RuleRecord => ({ broken: [...broken], kept: [...kept] });
 

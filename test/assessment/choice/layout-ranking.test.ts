@@ -1,10 +1,10 @@
 /** Tests that a layout gains nothing by a value that its runs do not have. */
 import { expect, it } from "vitest";
-import { rankLayouts } from "../../../src/assessment/choice/layouts/layout-ranking.js";
-import type { LayoutView } from "../../../src/assessment/choice/layouts/layouts-view.js";
-import { measurement } from "../../../src/base/metrics/metric-table.js";
-import type { MetricValue } from "../../../src/base/metrics/replication.js";
-import { inputOf, runOf } from "../../report/hand-made-runs.js";
+import { rankLayouts } from "../../../src/assessment/choice/layouts/layout-ranking.ts";
+import type { LayoutView } from "../../../src/assessment/choice/layouts/layouts-view.ts";
+import { measurement } from "../../../src/base/metrics/metric-table.ts";
+import type { MetricValue } from "../../../src/base/metrics/replication.ts";
+import { inputOf, runOf } from "../../report/hand-made-runs.ts";
 
 const DB = "statefulset/shop/db";
 

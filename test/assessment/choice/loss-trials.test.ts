@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
-import type { LossTrial } from "../../../src/assessment/choice/loss-trials.js";
+import type { LossTrial } from "../../../src/assessment/choice/loss-trials.ts";
 import {
   type Contender,
   givenWeaknessOf,
   luckOf,
   weaknessOf,
-} from "../../../src/assessment/choice/weakness.js";
-import type { FailureOutcome, RecoveryRow } from "../../../src/outages/types.js";
-import { DB, type Partly, partly, SERVICE, WEB } from "../../hand-made.js";
+} from "../../../src/assessment/choice/weakness.ts";
+import type { FailureOutcome, RecoveryRow } from "../../../src/outages/types.ts";
+import { DB, type Partly, partly, SERVICE, WEB } from "../../hand-made.ts";
 
 function outcome(row: Partly<RecoveryRow> = {}, fields: Partly<FailureOutcome> = {}): FailureOutcome {
   return partly({

@@ -3,10 +3,10 @@ import { expect, it } from "vitest";
 import {
   policyAdviceOf,
   recommendedPolicies,
-} from "../../../src/assessment/choice/policies/policy-advice.js";
-import type { PolicyChoice } from "../../../src/assessment/choice/policies/policy-choice.js";
-import type { ScenarioResults } from "../../../src/assessment/scenario-results.js";
-import { type Partly, partly } from "../../hand-made.js";
+} from "../../../src/assessment/choice/policies/policy-advice.ts";
+import type { PolicyChoice } from "../../../src/assessment/choice/policies/policy-choice.ts";
+import type { ScenarioResults } from "../../../src/assessment/scenario-results.ts";
+import { type Partly, partly } from "../../hand-made.ts";
 
 const NODES = { metric: "nodesUsed", of: "cluster" };
 const ROWS = [

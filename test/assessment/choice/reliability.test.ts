@@ -1,16 +1,16 @@
 /** Tests when the choice of a policy or a variant gets a warning, and what is held against a layout. */
 import { describe, expect, it } from "vitest";
-import { shortfallOf } from "../../../src/assessment/choice/layouts/layout-outcomes.js";
-import type { PolicyChoice } from "../../../src/assessment/choice/policies/policy-choice.js";
-import { isConfirmed } from "../../../src/assessment/choice/policies/policy-gain.js";
-import { isChoiceUnreliable } from "../../../src/assessment/choice/policies/policy-reliability.js";
-import type { VariantChoice } from "../../../src/assessment/choice/variants/variant-choice.js";
-import { judgeChoice } from "../../../src/assessment/choice/variants/variant-reliability.js";
-import type { ScenarioResults } from "../../../src/assessment/scenario-results.js";
-import type { RankedRow } from "../../../src/base/metrics/ranking.js";
-import type { Tuning } from "../../../src/experiments/results/tuning.js";
-import type { FailureOutcome } from "../../../src/outages/types.js";
-import { type Partly, partly } from "../../hand-made.js";
+import { shortfallOf } from "../../../src/assessment/choice/layouts/layout-outcomes.ts";
+import type { PolicyChoice } from "../../../src/assessment/choice/policies/policy-choice.ts";
+import { isConfirmed } from "../../../src/assessment/choice/policies/policy-gain.ts";
+import { isChoiceUnreliable } from "../../../src/assessment/choice/policies/policy-reliability.ts";
+import type { VariantChoice } from "../../../src/assessment/choice/variants/variant-choice.ts";
+import { judgeChoice } from "../../../src/assessment/choice/variants/variant-reliability.ts";
+import type { ScenarioResults } from "../../../src/assessment/scenario-results.ts";
+import type { RankedRow } from "../../../src/base/metrics/ranking.ts";
+import type { Tuning } from "../../../src/experiments/results/tuning.ts";
+import type { FailureOutcome } from "../../../src/outages/types.ts";
+import { type Partly, partly } from "../../hand-made.ts";
 
 describe("the choice of a policy", () => {
   const merit = { metric: "availability", of: "cluster" };

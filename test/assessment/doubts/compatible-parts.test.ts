@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { compatibleParts } from "../../../src/assessment/doubts/compatible-parts.js";
+import { compatibleParts } from "../../../src/assessment/doubts/compatible-parts.ts";
 
 /** Each letter is a doubt. A list is impossible if it has all of one conflict. */
 function partsWithChains(letters: string, chains: readonly string[], conflicts: readonly string[]): string[] {

@@ -1,10 +1,10 @@
 /** The worse reading of a skipped entry point has to be a valid scenario, however the DNS name chooses its centres. */
 import { expect, it } from "vitest";
-import { doubtsAbout } from "../../../src/assessment/doubts/table.js";
-import { present } from "../../../src/base/assert.js";
-import type { ScenarioSpec } from "../../../src/scenario/schema/scenario.js";
-import { company } from "../../outages/company.js";
-import { specOf } from "../simplifications/simplification-cases.js";
+import { doubtsAbout } from "../../../src/assessment/doubts/table.ts";
+import { present } from "../../../src/base/assert.ts";
+import type { ScenarioSpec } from "../../../src/scenario/schema/scenario.ts";
+import { company } from "../../outages/company.ts";
+import { specOf } from "../simplifications/simplification-cases.ts";
 
 it.each([
   [["a", "b"], { prefer: ["far", "city"] }, { prefer: ["a", "city"] }],

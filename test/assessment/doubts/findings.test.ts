@@ -3,8 +3,8 @@ import {
   type DecidingDoubt,
   type SettledDoubt,
   withTriedDoubts,
-} from "../../../src/assessment/doubts/findings.js";
-import type { Reason } from "../../../src/assessment/judgement/reasons.js";
+} from "../../../src/assessment/doubts/findings.ts";
+import type { Reason } from "../../../src/assessment/judgement/reasons.ts";
 
 const reliance = (text: string, metrics = ["rto"]) => ({
   name: "storeSetting",

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { ScenarioReading } from "../../../src/assessment/doubts/scenario-reading.js";
-import { present } from "../../../src/base/assert.js";
-import { partly } from "../../hand-made.js";
-import { app } from "../../outages/company.js";
-import { openedOf, specOf } from "../challenge/support.js";
+import { ScenarioReading } from "../../../src/assessment/doubts/scenario-reading.ts";
+import { present } from "../../../src/base/assert.ts";
+import { partly } from "../../hand-made.ts";
+import { app } from "../../outages/company.ts";
+import { openedOf, specOf } from "../challenge/support.ts";
 
 it("repeats a witness only if the reading has the pods that it places", async () => {
   const failures = [{ name: "a", kind: "power", scope: { centre: "a" }, at: "20s" }];

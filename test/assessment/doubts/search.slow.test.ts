@@ -1,17 +1,17 @@
 /** Each doubt has a scenario in which its worse reading misses an objective, and one that relies on it but does not. */
 
 import { describe, expect, it } from "vitest";
-import { witnessOf } from "../../../src/assessment/challenge/witness-scenario.js";
-import { DOUBTS } from "../../../src/assessment/doubts/table.js";
-import { present } from "../../../src/base/assert.js";
-import type { SimplificationName } from "../../../src/base/simplification-names.js";
-import { compileWith } from "../../../src/experiments/input/derived-scenario.js";
-import { portableScenario, withWholeObjects } from "../../../src/experiments/input/scenario-file.js";
-import type { Scenario } from "../../../src/scenario/schema/scenario.js";
-import { app } from "../../outages/company.js";
-import { configMap, object, pod } from "../../scenario/evidence/objects.js";
-import { limitSamples } from "../challenge/few-samples.js";
-import { HOST, openedOf, resultOf, spread, specOf as threeCentres, ZONE } from "../challenge/support.js";
+import { witnessOf } from "../../../src/assessment/challenge/witness-scenario.ts";
+import { DOUBTS } from "../../../src/assessment/doubts/table.ts";
+import { present } from "../../../src/base/assert.ts";
+import type { SimplificationName } from "../../../src/base/simplification-names.ts";
+import { compileWith } from "../../../src/experiments/input/derived-scenario.ts";
+import { portableScenario, withWholeObjects } from "../../../src/experiments/input/scenario-file.ts";
+import type { Scenario } from "../../../src/scenario/schema/scenario.ts";
+import { app } from "../../outages/company.ts";
+import { configMap, object, pod } from "../../scenario/evidence/objects.ts";
+import { limitSamples } from "../challenge/few-samples.ts";
+import { HOST, openedOf, resultOf, spread, specOf as threeCentres, ZONE } from "../challenge/support.ts";
 import {
   backups,
   CASES,
@@ -25,7 +25,7 @@ import {
   specOf,
   WEB,
   web,
-} from "../simplifications/simplification-cases.js";
+} from "../simplifications/simplification-cases.ts";
 
 const bound = (metric: string, of: string, limit: object) => ({
   objectives: [{ metric, of, over: "worst", ...limit }],

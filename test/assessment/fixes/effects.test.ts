@@ -1,13 +1,13 @@
 /** A gain holds for the worst of the alike failures, and a pod that only moves has no effect. */
 
 import { afterAll, expect, it } from "vitest";
-import { effectsBetween } from "../../../src/assessment/fixes/effects.js";
-import type { VersionResults } from "../../../src/assessment/version-results.js";
-import { openScenario } from "../../../src/experiments/input/open-scenario.js";
-import { compileWithFailures } from "../../../src/outages/compile-failures.js";
-import { Workspace } from "../../app/cli/harness.js";
-import { partly } from "../../hand-made.js";
-import { nodePool, workloadOf, writeScenario } from "../../small-scenario.js";
+import { effectsBetween } from "../../../src/assessment/fixes/effects.ts";
+import type { VersionResults } from "../../../src/assessment/version-results.ts";
+import { openScenario } from "../../../src/experiments/input/open-scenario.ts";
+import { compileWithFailures } from "../../../src/outages/compile-failures.ts";
+import { Workspace } from "../../app/cli/harness.ts";
+import { partly } from "../../hand-made.ts";
+import { nodePool, workloadOf, writeScenario } from "../../small-scenario.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

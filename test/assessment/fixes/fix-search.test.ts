@@ -1,15 +1,15 @@
 /** Tests the search for fixes without a simulation. Each fix counts up a field, and a rule says what is then wrong. */
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { CANDIDATES_MAX, flawsOf, searchFixes } from "../../../src/assessment/fixes/search.js";
-import type { FixTrialScope } from "../../../src/assessment/fixes/trials.js";
-import { RandomStreams, shuffled } from "../../../src/engine/random.js";
-import { ChangeSet, changeText } from "../../../src/remedies/fixes/change-set.js";
-import { EditedFiles } from "../../../src/remedies/fixes/files.js";
-import type { DiagnosedNeed, Fix, Proposal } from "../../../src/remedies/fixes/fix.js";
-import { FIXES } from "../../../src/remedies/fixes/table.js";
-import type { FixName } from "../../../src/remedies/list/remedy.js";
-import { partly } from "../../hand-made.js";
-import { openedOf, specOf } from "../challenge/support.js";
+import { CANDIDATES_MAX, flawsOf, searchFixes } from "../../../src/assessment/fixes/search.ts";
+import type { FixTrialScope } from "../../../src/assessment/fixes/trials.ts";
+import { RandomStreams, shuffled } from "../../../src/engine/random.ts";
+import { ChangeSet, changeText } from "../../../src/remedies/fixes/change-set.ts";
+import { EditedFiles } from "../../../src/remedies/fixes/files.ts";
+import type { DiagnosedNeed, Fix, Proposal } from "../../../src/remedies/fixes/fix.ts";
+import { FIXES } from "../../../src/remedies/fixes/table.ts";
+import type { FixName } from "../../../src/remedies/list/remedy.ts";
+import { partly } from "../../hand-made.ts";
+import { openedOf, specOf } from "../challenge/support.ts";
 
 const { opened } = await openedOf(specOf([]), false);
 const NAMES = ["replicas", "spread", "members", "gracePeriod", "tolerations", "nodes"] as const;

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { mainCauses } from "../../../src/assessment/fixes/needs.js";
-import type { CauseRow } from "../../../src/base/metrics/causes.js";
-import { partly } from "../../hand-made.js";
+import { mainCauses } from "../../../src/assessment/fixes/needs.ts";
+import type { CauseRow } from "../../../src/base/metrics/causes.ts";
+import { partly } from "../../hand-made.ts";
 
 it.each([
   [10, [1_000, 10]],

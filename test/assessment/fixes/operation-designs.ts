@@ -1,8 +1,8 @@
-import { type OperationHarm, OrdinaryOperation } from "../../../src/assessment/fixes/ordinary-operation.js";
-import { present } from "../../../src/base/assert.js";
-import type { BlockedOperation } from "../../../src/base/operations.js";
-import type { ScenarioModel } from "../../../src/cluster/model/model.js";
-import { compiledOf } from "../../cluster/scenarios.js";
+import { type OperationHarm, OrdinaryOperation } from "../../../src/assessment/fixes/ordinary-operation.ts";
+import { present } from "../../../src/base/assert.ts";
+import type { BlockedOperation } from "../../../src/base/operations.ts";
+import type { ScenarioModel } from "../../../src/cluster/model/model.ts";
+import { compiledOf } from "../../cluster/scenarios.ts";
 
 export function clusterWith(
   topology: object,

@@ -1,13 +1,13 @@
 import { expect, it } from "vitest";
-import { modelWith, quietModel, reachedIn, STARTED_US } from "../../../src/assessment/fixes/quiet-runs.js";
-import { present } from "../../../src/base/assert.js";
-import { withValue } from "../../../src/base/units/plain-data.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { runJob } from "../../../src/placement/sampling/task.js";
-import { app } from "../../outages/company.js";
-import { autoscaler, budget, operatedClusterOf, zonesOf } from "../../remedies/operated-clusters.js";
-import { spread, ZONE } from "../challenge/support.js";
-import { blockedBetween, clusterWith } from "./operation-designs.js";
+import { modelWith, quietModel, reachedIn, STARTED_US } from "../../../src/assessment/fixes/quiet-runs.ts";
+import { present } from "../../../src/base/assert.ts";
+import { withValue } from "../../../src/base/units/plain-data.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { runJob } from "../../../src/placement/sampling/task.ts";
+import { app } from "../../outages/company.ts";
+import { autoscaler, budget, operatedClusterOf, zonesOf } from "../../remedies/operated-clusters.ts";
+import { spread, ZONE } from "../challenge/support.ts";
+import { blockedBetween, clusterWith } from "./operation-designs.ts";
 
 const REQUIRED = spread("web", ZONE, "DoNotSchedule", { matchLabelKeys: ["pod-template-hash"] });
 

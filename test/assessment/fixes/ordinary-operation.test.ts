@@ -1,9 +1,9 @@
 /** The nodes have 4 CPUs, and a pod requests one unless the test says otherwise. */
 import { expect, it } from "vitest";
-import { app } from "../../outages/company.js";
-import { autoscaler, budget, surging, zonesOf } from "../../remedies/operated-clusters.js";
-import { spread, ZONE } from "../challenge/support.js";
-import { blockedBetween, clusterWith, harmsBetween } from "./operation-designs.js";
+import { app } from "../../outages/company.ts";
+import { autoscaler, budget, surging, zonesOf } from "../../remedies/operated-clusters.ts";
+import { spread, ZONE } from "../challenge/support.ts";
+import { blockedBetween, clusterWith, harmsBetween } from "./operation-designs.ts";
 
 const of = "deployment/default/web";
 const QUOTA = "resourcequota/default/team";

@@ -1,16 +1,16 @@
 import { expect, it } from "vitest";
-import { patchFiles } from "../../../src/app/experiments/fix-files.js";
-import { reasonsWithOtherSeeds } from "../../../src/assessment/fixes/other-seeds.js";
-import type { FixTrial, FixTrialScope } from "../../../src/assessment/fixes/trials.js";
-import type { Reason } from "../../../src/assessment/judgement/reasons.js";
-import { present } from "../../../src/base/assert.js";
-import type { Improvements } from "../../../src/remedies/improvements/types.js";
-import { solutionNotes } from "../../../src/report/patch-notes.js";
-import { solutionParts } from "../../../src/report/solution-text.js";
-import { fittedLines } from "../../../src/report/terminal/screen.js";
-import { solutionSections } from "../../../src/report/terminal/solution.js";
-import { plainText } from "../../../src/report/terminal/styles.js";
-import { DB, partly, WEB } from "../../hand-made.js";
+import { patchFiles } from "../../../src/app/experiments/fix-files.ts";
+import { reasonsWithOtherSeeds } from "../../../src/assessment/fixes/other-seeds.ts";
+import type { FixTrial, FixTrialScope } from "../../../src/assessment/fixes/trials.ts";
+import type { Reason } from "../../../src/assessment/judgement/reasons.ts";
+import { present } from "../../../src/base/assert.ts";
+import type { Improvements } from "../../../src/remedies/improvements/types.ts";
+import { solutionNotes } from "../../../src/report/patch-notes.ts";
+import { solutionParts } from "../../../src/report/solution-text.ts";
+import { fittedLines } from "../../../src/report/terminal/screen.ts";
+import { solutionSections } from "../../../src/report/terminal/solution.ts";
+import { plainText } from "../../../src/report/terminal/styles.ts";
+import { DB, partly, WEB } from "../../hand-made.ts";
 
 const missed = (of: string, failure: string): Reason => ({ kind: "objective", metric: "rto", of, failure });
 const trial = (kind: FixTrialScope["kind"], ...reasons: Reason[]): FixTrial =>

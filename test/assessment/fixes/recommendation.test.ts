@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { goalFor } from "../../../src/assessment/fixes/recommendation.js";
-import type { VersionResults } from "../../../src/assessment/version-results.js";
-import type { Problem } from "../../../src/base/problem.js";
-import { partly } from "../../hand-made.js";
-import { inputOf, RTO, runOf } from "../../report/hand-made-runs.js";
+import { goalFor } from "../../../src/assessment/fixes/recommendation.ts";
+import type { VersionResults } from "../../../src/assessment/version-results.ts";
+import type { Problem } from "../../../src/base/problem.ts";
+import { partly } from "../../hand-made.ts";
+import { inputOf, RTO, runOf } from "../../report/hand-made-runs.ts";
 
 it.each([
   ["optimisticSetting", [RTO], "pass"],

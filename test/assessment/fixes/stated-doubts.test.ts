@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { doubtStatedAway } from "../../../src/assessment/fixes/stated-doubts.js";
-import { app } from "../../outages/company.js";
-import { openedOf, specOf } from "../challenge/support.js";
+import { doubtStatedAway } from "../../../src/assessment/fixes/stated-doubts.ts";
+import { app } from "../../outages/company.ts";
+import { openedOf, specOf } from "../challenge/support.ts";
 
 const GRPC = { service: { ports: [{ name: "grpc", port: 80 }] } };
 

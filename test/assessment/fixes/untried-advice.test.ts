@@ -1,9 +1,9 @@
 /** The search names every advice that it could not simulate. */
 import { expect, it } from "vitest";
-import { searchFixes } from "../../../src/assessment/fixes/search.js";
-import { ChangeSet } from "../../../src/remedies/fixes/change-set.js";
-import { EditedFiles } from "../../../src/remedies/fixes/files.js";
-import type { DiagnosedNeed } from "../../../src/remedies/fixes/fix.js";
+import { searchFixes } from "../../../src/assessment/fixes/search.ts";
+import { ChangeSet } from "../../../src/remedies/fixes/change-set.ts";
+import { EditedFiles } from "../../../src/remedies/fixes/files.ts";
+import type { DiagnosedNeed } from "../../../src/remedies/fixes/fix.ts";
 import {
   fix,
   listed,
@@ -11,8 +11,8 @@ import {
   notSimulated,
   type Remedies,
   worded,
-} from "../../../src/remedies/list/remedy.js";
-import { openedOf, specOf } from "../challenge/support.js";
+} from "../../../src/remedies/list/remedy.ts";
+import { openedOf, specOf } from "../challenge/support.ts";
 
 const { opened } = await openedOf(specOf([]), false);
 

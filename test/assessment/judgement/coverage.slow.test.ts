@@ -1,8 +1,8 @@
 /** Tests which failures decide the label, and which states are no harm. */
 import { describe, expect, it } from "vitest";
-import { uncoveredNotes } from "../../../src/report/uncovered-text.js";
-import { app } from "../../outages/company.js";
-import { resultOf, rto, specOf, spread, ZONE } from "../challenge/support.js";
+import { uncoveredNotes } from "../../../src/report/uncovered-text.ts";
+import { app } from "../../outages/company.ts";
+import { resultOf, rto, specOf, spread, ZONE } from "../challenge/support.ts";
 
 const WEB = "deployment/default/web";
 const STRICT = spread("web", ZONE, "DoNotSchedule");

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
-import { judgeVerdicts } from "../../../src/assessment/judgement/judge-scenario.js";
-import type { ObjectiveContext } from "../../../src/experiments/runner/objective-context.js";
-import { evaluateObjectives } from "../../../src/experiments/runner/objectives.js";
-import { summaryRow } from "../../../src/experiments/statistics/summary.js";
-import { decidingStep } from "../../../src/report/summary/deciding-step.js";
-import { objectiveResults } from "../../../src/report/summary/objectives.js";
-import { objectiveResultCell } from "../../../src/report/summary/prose.js";
-import type { Objective } from "../../../src/scenario/objectives.js";
-import { inputOf, runOf } from "../../report/hand-made-runs.js";
+import { judgeVerdicts } from "../../../src/assessment/judgement/judge-scenario.ts";
+import type { ObjectiveContext } from "../../../src/experiments/runner/objective-context.ts";
+import { evaluateObjectives } from "../../../src/experiments/runner/objectives.ts";
+import { summaryRow } from "../../../src/experiments/statistics/summary.ts";
+import { decidingStep } from "../../../src/report/summary/deciding-step.ts";
+import { objectiveResults } from "../../../src/report/summary/objectives.ts";
+import { objectiveResultCell } from "../../../src/report/summary/prose.ts";
+import type { Objective } from "../../../src/scenario/objectives.ts";
+import { inputOf, runOf } from "../../report/hand-made-runs.ts";
 
 const [DB, CACHE, ETCD] = ["statefulset/shop/db", "statefulset/shop/cache", "etcd/objects"];
 const RPO: Objective = { metric: "rpo", of: "*", atMost: 0, runsFraction: 1, under: ["anyNode"] };

@@ -1,16 +1,16 @@
 /** Tests which harms hand-made runs have, and how a required recovery weighs them. */
 import { describe, expect, it } from "vitest";
-import { harmsIn, type JudgedHarm } from "../../../src/assessment/judgement/harms.js";
-import type { PolicyOutcome } from "../../../src/assessment/judgement/judge.js";
+import { harmsIn, type JudgedHarm } from "../../../src/assessment/judgement/harms.ts";
+import type { PolicyOutcome } from "../../../src/assessment/judgement/judge.ts";
 import {
   secondsUntilCapacity,
   unmetRequirements,
-} from "../../../src/assessment/judgement/required-recovery.js";
-import { lostClustersIn } from "../../../src/outages/lost-clusters.js";
-import type { OutageRun } from "../../../src/outages/recovery-time.js";
-import type { RequiredRecovery, TrialFacts } from "../../../src/outages/trial-facts.js";
-import type { MeasuredFailure } from "../../../src/outages/types.js";
-import { harmText } from "../../../src/report/phrases/harms.js";
+} from "../../../src/assessment/judgement/required-recovery.ts";
+import { lostClustersIn } from "../../../src/outages/lost-clusters.ts";
+import type { OutageRun } from "../../../src/outages/recovery-time.ts";
+import type { RequiredRecovery, TrialFacts } from "../../../src/outages/trial-facts.ts";
+import type { MeasuredFailure } from "../../../src/outages/types.ts";
+import { harmText } from "../../../src/report/phrases/harms.ts";
 import {
   conditionRow,
   DB,
@@ -21,7 +21,7 @@ import {
   SERVICE,
   seconds,
   WEB,
-} from "../../hand-made.js";
+} from "../../hand-made.ts";
 
 const RECOVERY = partly<RequiredRecovery>({
   capacities: [{ failure: "outage", fraction: 0.6 }],

@@ -1,20 +1,20 @@
 /** Harm that a met objective must not hide: that of another Service, and that of a smaller loss. The runs are hand-made. */
 import { describe, expect, it } from "vitest";
-import { judge } from "../../../src/assessment/judgement/judge.js";
-import { calleeOutagesIn, longCalleeOutages } from "../../../src/assessment/judgement/long-outages.js";
-import { mergedOutcomes, outcomesOf } from "../../../src/assessment/judgement/outcomes.js";
-import type { Reason } from "../../../src/assessment/judgement/reasons.js";
-import { recoveryTable } from "../../../src/assessment/judgement/recovery-table.js";
-import { reasonsOfTrials } from "../../../src/assessment/plan/reasons.js";
-import type { FailureSelector } from "../../../src/base/failures/failure-selectors.js";
-import type { FailureTarget } from "../../../src/base/failures/targets.js";
-import type { MetricValue } from "../../../src/base/metrics/replication.js";
-import type { OutageRun } from "../../../src/outages/recovery-time.js";
-import type { FailureOutcome } from "../../../src/outages/types.js";
-import { reasonSentence } from "../../../src/report/summary/reason-text.js";
-import { uncoveredNotes } from "../../../src/report/uncovered-text.js";
-import { classifyFailure, enclosingPlaces } from "../../../src/scenario/failure-classes.js";
-import type { Objective } from "../../../src/scenario/objectives.js";
+import { judge } from "../../../src/assessment/judgement/judge.ts";
+import { calleeOutagesIn, longCalleeOutages } from "../../../src/assessment/judgement/long-outages.ts";
+import { mergedOutcomes, outcomesOf } from "../../../src/assessment/judgement/outcomes.ts";
+import type { Reason } from "../../../src/assessment/judgement/reasons.ts";
+import { recoveryTable } from "../../../src/assessment/judgement/recovery-table.ts";
+import { reasonsOfTrials } from "../../../src/assessment/plan/reasons.ts";
+import type { FailureSelector } from "../../../src/base/failures/failure-selectors.ts";
+import type { FailureTarget } from "../../../src/base/failures/targets.ts";
+import type { MetricValue } from "../../../src/base/metrics/replication.ts";
+import type { OutageRun } from "../../../src/outages/recovery-time.ts";
+import type { FailureOutcome } from "../../../src/outages/types.ts";
+import { reasonSentence } from "../../../src/report/summary/reason-text.ts";
+import { uncoveredNotes } from "../../../src/report/uncovered-text.ts";
+import { classifyFailure, enclosingPlaces } from "../../../src/scenario/failure-classes.ts";
+import type { Objective } from "../../../src/scenario/objectives.ts";
 import {
   causeRow,
   DB,
@@ -28,7 +28,7 @@ import {
   TOPOLOGY,
   trialFacts,
   WEB,
-} from "../../hand-made.js";
+} from "../../hand-made.ts";
 
 const [PAY, PAY_SERVICE] = ["deployment/shop/pay", "service/shop/pay"];
 const NODE_OF_A: FailureTarget = { kind: "node", node: 0 };

@@ -1,7 +1,7 @@
-import type { Judgement } from "../../../src/assessment/judgement/judge.js";
-import { judgeOutcomes, outcomesOf } from "../../../src/assessment/judgement/outcomes.js";
-import type { RecoverySources } from "../../../src/assessment/judgement/recovery-table.js";
-import type { Requirements } from "../../../src/assessment/judgement/requirements.js";
+import type { Judgement } from "../../../src/assessment/judgement/judge.ts";
+import { judgeOutcomes, outcomesOf } from "../../../src/assessment/judgement/outcomes.ts";
+import type { RecoverySources } from "../../../src/assessment/judgement/recovery-table.ts";
+import type { Requirements } from "../../../src/assessment/judgement/requirements.ts";
 
 /** Judges runs that a test has made by itself, without an assessment. */
 export function judgeRuns(sources: RecoverySources, policy: string, requirements: Requirements): Judgement {

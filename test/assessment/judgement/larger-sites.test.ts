@@ -1,7 +1,7 @@
 /** With "two sites, three centres", the loss of the remote centre is that of a site, but says nothing about the city. */
 import { expect, it } from "vitest";
-import { app } from "../../outages/company.js";
-import { resultOf, rto, specOf, spread, ZONE } from "../challenge/support.js";
+import { app } from "../../outages/company.ts";
+import { resultOf, rto, specOf, spread, ZONE } from "../challenge/support.ts";
 
 const centre = (name: string) => ({
   name,

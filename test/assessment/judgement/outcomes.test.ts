@@ -1,26 +1,26 @@
 /** Tests the rules of the recovery table on hand-made runs. The failure is at 100s, and a run ends at 1000s. */
 import { describe, expect, it } from "vitest";
-import { judge, type ObjectiveMeasurement } from "../../../src/assessment/judgement/judge.js";
+import { judge, type ObjectiveMeasurement } from "../../../src/assessment/judgement/judge.ts";
 import {
   type RecoverySources,
   recoveryTable,
   worstTable,
-} from "../../../src/assessment/judgement/recovery-table.js";
-import { present } from "../../../src/base/assert.js";
-import { measurement } from "../../../src/base/metrics/metric-table.js";
-import type { UserStage } from "../../../src/base/metrics/recovery-breakdown.js";
-import type { FailureRow } from "../../../src/base/metrics/replication.js";
-import { capacityLeft, quorumOutcomes } from "../../../src/outages/aftermath.js";
-import { hasLostData } from "../../../src/outages/data-losses.js";
-import { recoveryCsv } from "../../../src/outages/recovery-csv.js";
+} from "../../../src/assessment/judgement/recovery-table.ts";
+import { present } from "../../../src/base/assert.ts";
+import { measurement } from "../../../src/base/metrics/metric-table.ts";
+import type { UserStage } from "../../../src/base/metrics/recovery-breakdown.ts";
+import type { FailureRow } from "../../../src/base/metrics/replication.ts";
+import { capacityLeft, quorumOutcomes } from "../../../src/outages/aftermath.ts";
+import { hasLostData } from "../../../src/outages/data-losses.ts";
+import { recoveryCsv } from "../../../src/outages/recovery-csv.ts";
 import {
   manualActionFor,
   type OutageRun,
   recoveryTimeOf,
   wasDownBefore,
-} from "../../../src/outages/recovery-time.js";
-import type { TrialFacts } from "../../../src/outages/trial-facts.js";
-import { yearlyAvailability } from "../../../src/outages/yearly.js";
+} from "../../../src/outages/recovery-time.ts";
+import type { TrialFacts } from "../../../src/outages/trial-facts.ts";
+import { yearlyAvailability } from "../../../src/outages/yearly.ts";
 import {
   causeRow,
   conditionRow,
@@ -34,7 +34,7 @@ import {
   spansEndingAt,
   trialFacts,
   WEB,
-} from "../../hand-made.js";
+} from "../../hand-made.ts";
 
 /** The cluster settles `settling` seconds after the failure or its repair. */
 function factsOf(settling = 900, getsHelp = false, fields: Partial<TrialFacts> = {}): TrialFacts {

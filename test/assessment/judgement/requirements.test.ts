@@ -1,15 +1,15 @@
 import { describe, expect, it } from "vitest";
-import type { JudgedHarm } from "../../../src/assessment/judgement/harms.js";
+import type { JudgedHarm } from "../../../src/assessment/judgement/harms.ts";
 import {
   judge,
   type ObjectiveMeasurement,
   type PolicyOutcome,
-} from "../../../src/assessment/judgement/judge.js";
-import { reasonsOfTrials } from "../../../src/assessment/plan/reasons.js";
-import type { FailureSelector } from "../../../src/base/failures/failure-selectors.js";
-import type { RequiredRecovery } from "../../../src/outages/trial-facts.js";
-import { planOpening } from "../../../src/report/plan/opening.js";
-import { partly, SERVICE, WEB } from "../../hand-made.js";
+} from "../../../src/assessment/judgement/judge.ts";
+import { reasonsOfTrials } from "../../../src/assessment/plan/reasons.ts";
+import type { FailureSelector } from "../../../src/base/failures/failure-selectors.ts";
+import type { RequiredRecovery } from "../../../src/outages/trial-facts.ts";
+import { planOpening } from "../../../src/report/plan/opening.ts";
+import { partly, SERVICE, WEB } from "../../hand-made.ts";
 
 describe("a required recovery", () => {
   function resultOf(outcome: Partial<PolicyOutcome>, fields: Partial<RequiredRecovery> = {}) {

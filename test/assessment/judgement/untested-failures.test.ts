@@ -4,11 +4,11 @@ import {
   absentFailures,
   followsLateRandomFailure,
   lateFailures,
-} from "../../../src/assessment/judgement/untested-failures.js";
-import type { FailureRow } from "../../../src/base/metrics/replication.js";
-import type { OutageRun } from "../../../src/outages/recovery-time.js";
-import type { TrialFacts } from "../../../src/outages/trial-facts.js";
-import { conditionRow, DB, failureRow, type Partly, partly, seconds, WEB } from "../../hand-made.js";
+} from "../../../src/assessment/judgement/untested-failures.ts";
+import type { FailureRow } from "../../../src/base/metrics/replication.ts";
+import type { OutageRun } from "../../../src/outages/recovery-time.ts";
+import type { TrialFacts } from "../../../src/outages/trial-facts.ts";
+import { conditionRow, DB, failureRow, type Partly, partly, seconds, WEB } from "../../hand-made.ts";
 
 const FACTS = partly<TrialFacts>({
   horizonUs: seconds(1000),

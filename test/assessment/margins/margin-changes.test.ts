@@ -1,9 +1,9 @@
 /** Tests how the search for a margin makes each input worse. The times are small numbers of µs. */
 import { expect, it } from "vitest";
-import * as changes from "../../../src/assessment/margins/changes.js";
-import type { EntryPointModel } from "../../../src/cluster/entry-points/rules/model.js";
-import type { Routing } from "../../../src/topology/routing.js";
-import { constant, DB, modelWith, type Partly, partly } from "../../hand-made.js";
+import * as changes from "../../../src/assessment/margins/changes.ts";
+import type { EntryPointModel } from "../../../src/cluster/entry-points/rules/model.ts";
+import type { Routing } from "../../../src/topology/routing.ts";
+import { constant, DB, modelWith, type Partly, partly } from "../../hand-made.ts";
 
 const STEPS = [
   { kind: "wait", forUs: 10 },

@@ -1,15 +1,15 @@
 /** Tests which inputs get a margin for a hand-made outage of 200s, which begins at 100s. */
 import { describe, expect, it } from "vitest";
-import { readingOf } from "../../../src/assessment/margins/groups.js";
-import { inputsOf } from "../../../src/assessment/margins/inputs/table.js";
-import { findLimit } from "../../../src/assessment/margins/limit.js";
-import type { MarginOutage } from "../../../src/assessment/margins/outage.js";
-import type { MarginSample } from "../../../src/assessment/margins/samples.js";
-import type { CopySource } from "../../../src/base/metrics/damage-facts.js";
-import type { ApplicationModel } from "../../../src/cluster/applications/rules/model.js";
-import type { Model } from "../../../src/cluster/model/model.js";
-import type { Objective } from "../../../src/scenario/objectives.js";
-import type { ScenarioSpec } from "../../../src/scenario/schema/scenario.js";
+import { readingOf } from "../../../src/assessment/margins/groups.ts";
+import { inputsOf } from "../../../src/assessment/margins/inputs/table.ts";
+import { findLimit } from "../../../src/assessment/margins/limit.ts";
+import type { MarginOutage } from "../../../src/assessment/margins/outage.ts";
+import type { MarginSample } from "../../../src/assessment/margins/samples.ts";
+import type { CopySource } from "../../../src/base/metrics/damage-facts.ts";
+import type { ApplicationModel } from "../../../src/cluster/applications/rules/model.ts";
+import type { Model } from "../../../src/cluster/model/model.ts";
+import type { Objective } from "../../../src/scenario/objectives.ts";
+import type { ScenarioSpec } from "../../../src/scenario/schema/scenario.ts";
 import {
   constant,
   DB,
@@ -21,7 +21,7 @@ import {
   SERVICE,
   seconds,
   WEB,
-} from "../../hand-made.js";
+} from "../../hand-made.ts";
 
 interface Case extends Partly<MarginOutage> {
   readonly model?: Partly<Model>;

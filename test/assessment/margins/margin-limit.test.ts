@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { findLimit } from "../../../src/assessment/margins/limit.js";
-import { expectNear } from "../../remedies/near.js";
+import { findLimit } from "../../../src/assessment/margins/limit.ts";
+import { expectNear } from "../../remedies/near.ts";
 
 describe("the search for a limit", () => {
   it("does not try a load far above the limit", async () => {

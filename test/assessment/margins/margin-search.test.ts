@@ -1,16 +1,16 @@
 /** Tests the search for margins without simulations: a function gives the RPO of each run at each lag. */
 import { describe, expect, it } from "vitest";
-import { findMargins } from "../../../src/assessment/margins/search.js";
-import type { MarginStates } from "../../../src/assessment/margins/states.js";
-import { scenarioWithWorseInput } from "../../../src/assessment/margins/worse-scenario.js";
-import type { StateName } from "../../../src/base/metrics/cluster-state.js";
-import type { CompactRun } from "../../../src/base/metrics/replication.js";
-import { MINUTE } from "../../../src/base/units/time.js";
-import type { Model } from "../../../src/cluster/model/model.js";
-import { BadInput } from "../../../src/experiments/input/bad-input.js";
-import { constant, failureRow, partly, QUIET_RUN } from "../../hand-made.js";
-import { app, company } from "../../outages/company.js";
-import { openedOf, specOf } from "../challenge/support.js";
+import { findMargins } from "../../../src/assessment/margins/search.ts";
+import type { MarginStates } from "../../../src/assessment/margins/states.ts";
+import { scenarioWithWorseInput } from "../../../src/assessment/margins/worse-scenario.ts";
+import type { StateName } from "../../../src/base/metrics/cluster-state.ts";
+import type { CompactRun } from "../../../src/base/metrics/replication.ts";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import type { Model } from "../../../src/cluster/model/model.ts";
+import { BadInput } from "../../../src/experiments/input/bad-input.ts";
+import { constant, failureRow, partly, QUIET_RUN } from "../../hand-made.ts";
+import { app, company } from "../../outages/company.ts";
+import { openedOf, specOf } from "../challenge/support.ts";
 
 const WEB = "deployment/default/web";
 const LOSS = { kind: "power", scope: { centre: "a" }, at: "3m" };

@@ -1,12 +1,12 @@
 /** The runs of a search for margins leave out what it does not read, and are reported as one step. */
 import { beforeAll, expect, it } from "vitest";
-import { marginsOf } from "../../../src/app/experiments/margins.js";
-import { scenarioPlan } from "../../../src/experiments/runner/experiment.js";
-import { type RunProgress, runPlan } from "../../../src/experiments/runner/runner.js";
-import { planRuns } from "../../../src/experiments/runner/runs.js";
-import { app } from "../../outages/company.js";
-import { countWork } from "../../work/count-work.js";
-import { openedOf, rto, specOf } from "../challenge/support.js";
+import { marginsOf } from "../../../src/app/experiments/margins.ts";
+import { scenarioPlan } from "../../../src/experiments/runner/experiment.ts";
+import { type RunProgress, runPlan } from "../../../src/experiments/runner/runner.ts";
+import { planRuns } from "../../../src/experiments/runner/runs.ts";
+import { app } from "../../outages/company.ts";
+import { countWork } from "../../work/count-work.ts";
+import { openedOf, rto, specOf } from "../challenge/support.ts";
 
 const WEB = "deployment/default/web";
 const LIMITED = { containers: [{ name: "main", image: "web:1", resources: { limits: { cpu: "1" } } }] };

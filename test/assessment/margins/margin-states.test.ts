@@ -1,12 +1,12 @@
 /** Tests which scenarios the search for margins simulates in other states. Nothing is simulated. */
 import { describe, expect, it } from "vitest";
-import { StateSimulator } from "../../../src/app/experiments/margin-states.js";
-import { load } from "../../../src/assessment/margins/inputs/load.js";
-import { present } from "../../../src/base/assert.js";
-import { isScalable } from "../../../src/kube/rules/workload-kinds.js";
-import { partly } from "../../hand-made.js";
-import { openedOf } from "../challenge/support.js";
-import { shopOf } from "../states/shops.js";
+import { StateSimulator } from "../../../src/app/experiments/margin-states.ts";
+import { load } from "../../../src/assessment/margins/inputs/load.ts";
+import { present } from "../../../src/base/assert.ts";
+import { isScalable } from "../../../src/kube/rules/workload-kinds.ts";
+import { partly } from "../../hand-made.ts";
+import { openedOf } from "../challenge/support.ts";
+import { shopOf } from "../states/shops.ts";
 
 describe("the states of a scenario with more traffic", () => {
   it("have the pods that the autoscaler has at that traffic", async () => {

@@ -1,10 +1,10 @@
 /** Compares `--margins` with calculations by hand, and with plain runs of edited files. */
 import { afterAll, describe, expect, it } from "vitest";
-import type { InputKind, Margin, Margins } from "../../../src/assessment/margins/types.js";
-import { present } from "../../../src/base/assert.js";
-import { Workspace } from "../../app/cli/harness.js";
-import { expectNear } from "../../remedies/near.js";
-import { limitSamples } from "../challenge/few-samples.js";
+import type { InputKind, Margin, Margins } from "../../../src/assessment/margins/types.ts";
+import { present } from "../../../src/base/assert.ts";
+import { Workspace } from "../../app/cli/harness.ts";
+import { expectNear } from "../../remedies/near.ts";
+import { limitSamples } from "../challenge/few-samples.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

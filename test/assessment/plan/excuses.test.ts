@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { HarmExcuses } from "../../../src/assessment/plan/excuses.js";
-import type { ExcusableHarm } from "../../../src/assessment/plan/loss.js";
-import type { LossCase, TrialLoss, TriedLoss } from "../../../src/assessment/plan/trials.js";
+import { HarmExcuses } from "../../../src/assessment/plan/excuses.ts";
+import type { ExcusableHarm } from "../../../src/assessment/plan/loss.ts";
+import type { LossCase, TrialLoss, TriedLoss } from "../../../src/assessment/plan/trials.ts";
 
 const OBJECTIVE: ExcusableHarm = {
   kind: "objective",

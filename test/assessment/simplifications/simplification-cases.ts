@@ -1,7 +1,7 @@
 /** For each row of the table of simplifications, a scenario that relies on it and similar ones that do not. */
 
-import type { SimplificationName } from "../../../src/base/simplification-names.js";
-import { app } from "../../outages/company.js";
+import type { SimplificationName } from "../../../src/base/simplification-names.ts";
+import { app } from "../../outages/company.ts";
 import {
   configMap,
   exposed,
@@ -15,7 +15,7 @@ import {
   withProxy,
   withSubnets,
   workerOfWeb,
-} from "../../scenario/evidence/objects.js";
+} from "../../scenario/evidence/objects.ts";
 
 export const [WEB, DB] = ["deployment/default/web", "statefulset/default/db"];
 export const ZONE = "topology.kubernetes.io/zone";

@@ -4,24 +4,24 @@ import {
   busyControlPlane,
   launchedNodes,
   lostAutoscaler,
-} from "../../../src/assessment/simplifications/capacity.js";
+} from "../../../src/assessment/simplifications/capacity.ts";
 import {
   clientHop,
   lossyCommits,
   proxyTimeout,
   slowRequests,
-} from "../../../src/assessment/simplifications/delays.js";
-import { lostPartitions } from "../../../src/assessment/simplifications/partitions.js";
-import type { Simplification } from "../../../src/assessment/simplifications/row.js";
+} from "../../../src/assessment/simplifications/delays.ts";
+import { lostPartitions } from "../../../src/assessment/simplifications/partitions.ts";
+import type { Simplification } from "../../../src/assessment/simplifications/row.ts";
 import {
   primaryWithoutPods,
   undetectedStore,
   unpromotedCopy,
-} from "../../../src/assessment/simplifications/storage.js";
-import type { FailureRow } from "../../../src/base/metrics/replication.js";
-import type { OutageRun } from "../../../src/outages/recovery-time.js";
-import type { SimplificationFacts, StoreFacts } from "../../../src/outages/simplification-facts.js";
-import { conditionRow, DB, failureRow, type Partly, partly, SERVICE, seconds, WEB } from "../../hand-made.js";
+} from "../../../src/assessment/simplifications/storage.ts";
+import type { FailureRow } from "../../../src/base/metrics/replication.ts";
+import type { OutageRun } from "../../../src/outages/recovery-time.ts";
+import type { SimplificationFacts, StoreFacts } from "../../../src/outages/simplification-facts.ts";
+import { conditionRow, DB, failureRow, type Partly, partly, SERVICE, seconds, WEB } from "../../hand-made.ts";
 
 function usesOf(row: Simplification, run: Partly<OutageRun>, facts: Partly<SimplificationFacts> = {}) {
   return row.find(

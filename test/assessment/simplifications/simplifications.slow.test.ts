@@ -1,15 +1,15 @@
 /** Simulates, for each row of the table, a run that relies on it and similar runs that do not. */
 
 import { describe, expect, it } from "vitest";
-import { recoveryTable } from "../../../src/assessment/judgement/recovery-table.js";
-import { reliancesIn, SIMPLIFICATIONS } from "../../../src/assessment/simplifications/table.js";
-import { present } from "../../../src/base/assert.js";
-import { SIMPLIFICATION_NAMES } from "../../../src/base/simplification-names.js";
-import type { Model } from "../../../src/cluster/model/model.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { type TrialFacts, trialFactsOf } from "../../../src/outages/trial-facts.js";
-import { app, company } from "../../outages/company.js";
-import { ingress, kubeVip, pod } from "../../scenario/evidence/objects.js";
+import { recoveryTable } from "../../../src/assessment/judgement/recovery-table.ts";
+import { reliancesIn, SIMPLIFICATIONS } from "../../../src/assessment/simplifications/table.ts";
+import { present } from "../../../src/base/assert.ts";
+import { SIMPLIFICATION_NAMES } from "../../../src/base/simplification-names.ts";
+import type { Model } from "../../../src/cluster/model/model.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { type TrialFacts, trialFactsOf } from "../../../src/outages/trial-facts.ts";
+import { app, company } from "../../outages/company.ts";
+import { ingress, kubeVip, pod } from "../../scenario/evidence/objects.ts";
 
 import {
   A_REPLACED,
@@ -40,7 +40,7 @@ import {
   WEB,
   web,
   withVolume,
-} from "./simplification-cases.js";
+} from "./simplification-cases.ts";
 
 function compiled(setup: Setup) {
   return company(1, [], specOf(setup));

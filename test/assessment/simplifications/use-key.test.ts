@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { useKey } from "../../../src/assessment/simplifications/use-key.js";
+import { useKey } from "../../../src/assessment/simplifications/use-key.ts";
 
 it("tells a row, each of its uses and the same sentence in another row apart", () => {
   const keys = [

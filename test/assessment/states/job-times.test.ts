@@ -1,15 +1,15 @@
 /** The failure is at 4m of 20m, and the scenario starts on Monday, 5 January at midnight. */
 
 import { describe, expect, it } from "vitest";
-import { stateFields } from "../../../src/assessment/states/state-fields.js";
-import { peakStateOf, statesOf } from "../../../src/assessment/states/table.js";
-import { present } from "../../../src/base/assert.js";
-import { HOUR, MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { runTimeOf } from "../../../src/scenario/compile/run-times.js";
-import type { ScenarioSpec } from "../../../src/scenario/schema/scenario.js";
-import { compiledOf } from "../../cluster/scenarios.js";
-import { spread, textOf, ZONE } from "../challenge/support.js";
-import { type ShopJob, shopWithJobs } from "./shops.js";
+import { stateFields } from "../../../src/assessment/states/state-fields.ts";
+import { peakStateOf, statesOf } from "../../../src/assessment/states/table.ts";
+import { present } from "../../../src/base/assert.ts";
+import { HOUR, MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import { runTimeOf } from "../../../src/scenario/compile/run-times.ts";
+import type { ScenarioSpec } from "../../../src/scenario/schema/scenario.ts";
+import { compiledOf } from "../../cluster/scenarios.ts";
+import { spread, textOf, ZONE } from "../challenge/support.ts";
+import { type ShopJob, shopWithJobs } from "./shops.ts";
 
 const LOSS = { failures: [{ kind: "power", scope: { centre: "a" }, at: "4m" }] };
 

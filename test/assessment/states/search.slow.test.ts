@@ -1,13 +1,13 @@
 /** A lost pod is replaced after about 6m, and the objective is 3m. The other pods serve again after about 1m, if they can. */
 
 import { describe, expect, it } from "vitest";
-import { challengeAlone } from "../../../src/assessment/assess.js";
-import { decidingMisses } from "../../../src/assessment/challenge/risks.js";
-import { witnessOf } from "../../../src/assessment/challenge/witness-scenario.js";
-import { present } from "../../../src/base/assert.js";
-import { limitSamples } from "../challenge/few-samples.js";
-import { openedOf, resultOf, rto, specOf } from "../challenge/support.js";
-import { cpuTarget, type ShopService, shopOf, shopWithJobs } from "./shops.js";
+import { challengeAlone } from "../../../src/assessment/assess.ts";
+import { decidingMisses } from "../../../src/assessment/challenge/risks.ts";
+import { witnessOf } from "../../../src/assessment/challenge/witness-scenario.ts";
+import { present } from "../../../src/base/assert.ts";
+import { limitSamples } from "../challenge/few-samples.ts";
+import { openedOf, resultOf, rto, specOf } from "../challenge/support.ts";
+import { cpuTarget, type ShopService, shopOf, shopWithJobs } from "./shops.ts";
 
 limitSamples(2);
 

@@ -1,9 +1,9 @@
 /** Builds small shops whose traffic follows the day, and whose pods follow the traffic. */
 
-import { present } from "../../../src/base/assert.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { serviceOf, workloadOf } from "../../small-scenario.js";
-import { HOST, rto, specOf, spread, ZONE } from "../challenge/support.js";
+import { present } from "../../../src/base/assert.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { serviceOf, workloadOf } from "../../small-scenario.ts";
+import { HOST, rto, specOf, spread, ZONE } from "../challenge/support.ts";
 
 export interface ShopService {
   readonly name: string;

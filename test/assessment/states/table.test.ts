@@ -1,16 +1,16 @@
 /** The expected replicas follow from pods of one core and a target of 70 %, with the controller's tolerance of 10 %. */
 
 import { describe, expect, it } from "vitest";
-import { stateFields } from "../../../src/assessment/states/state-fields.js";
-import { peakStateOf, statesOf } from "../../../src/assessment/states/table.js";
-import type { ClusterState } from "../../../src/base/metrics/cluster-state.js";
-import { formatDuration, HOUR, MINUTE } from "../../../src/base/units/time.js";
-import { demandAt } from "../../../src/cluster/load/rules/demand.js";
-import { clustersOf } from "../../../src/cluster/model/clusters.js";
-import type { ScenarioSpec } from "../../../src/scenario/schema/scenario.js";
-import { compiledOf } from "../../cluster/scenarios.js";
-import { textOf } from "../challenge/support.js";
-import { cpuTarget, type ShopService, shopOf } from "./shops.js";
+import { stateFields } from "../../../src/assessment/states/state-fields.ts";
+import { peakStateOf, statesOf } from "../../../src/assessment/states/table.ts";
+import type { ClusterState } from "../../../src/base/metrics/cluster-state.ts";
+import { formatDuration, HOUR, MINUTE } from "../../../src/base/units/time.ts";
+import { demandAt } from "../../../src/cluster/load/rules/demand.ts";
+import { clustersOf } from "../../../src/cluster/model/clusters.ts";
+import type { ScenarioSpec } from "../../../src/scenario/schema/scenario.ts";
+import { compiledOf } from "../../cluster/scenarios.ts";
+import { textOf } from "../challenge/support.ts";
+import { cpuTarget, type ShopService, shopOf } from "./shops.ts";
 
 const WEB = "deployment/default/web";
 const daily = (peak: number, at = "12h") => ({ daily: { peak, at } });

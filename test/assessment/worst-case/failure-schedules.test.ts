@@ -7,8 +7,8 @@ import {
   type FailureTargets,
   findWorst,
   type ScheduledFailure,
-} from "../../../src/assessment/worst-case/failure-schedules.js";
-import { MINUTE } from "../../../src/base/units/time.js";
+} from "../../../src/assessment/worst-case/failure-schedules.ts";
+import { MINUTE } from "../../../src/base/units/time.ts";
 
 const PLACES: FailureTargets = {
   nodes: ["a", "b"].flatMap((centre) =>

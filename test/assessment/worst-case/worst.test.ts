@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { afterAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { searchWorstCase } from "../../../src/app/experiments/worst.js";
-import { Workspace } from "../../app/cli/harness.js";
-import { nodePool, workloadOf, writeScenario } from "../../small-scenario.js";
+import { searchWorstCase } from "../../../src/app/experiments/worst.ts";
+import { Workspace } from "../../app/cli/harness.ts";
+import { nodePool, workloadOf, writeScenario } from "../../small-scenario.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

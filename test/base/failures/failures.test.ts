@@ -3,7 +3,7 @@ import {
   FAILURE_KINDS,
   type FailureKindName,
   targetsAtRisk,
-} from "../../../src/base/failures/failure-kinds.js";
+} from "../../../src/base/failures/failure-kinds.ts";
 import {
   type ClassifiedFailure,
   type FailureSelector,
@@ -11,11 +11,11 @@ import {
   selectorWord,
   selects,
   untestedSelectors,
-} from "../../../src/base/failures/failure-selectors.js";
-import type { FaultInjector } from "../../../src/base/failures/fault-injector.js";
-import { releasedFailureKind } from "../../../src/base/failures/released-kinds.js";
-import { scopeText, type TargetName, targetsOfScope } from "../../../src/base/failures/target-names.js";
-import { type FailureTarget, isMachine } from "../../../src/base/failures/targets.js";
+} from "../../../src/base/failures/failure-selectors.ts";
+import type { FaultInjector } from "../../../src/base/failures/fault-injector.ts";
+import { releasedFailureKind } from "../../../src/base/failures/released-kinds.ts";
+import { scopeText, type TargetName, targetsOfScope } from "../../../src/base/failures/target-names.ts";
+import { type FailureTarget, isMachine } from "../../../src/base/failures/targets.ts";
 
 const NODE: FailureTarget = { kind: "node", node: 0 };
 const MEMBER: FailureTarget = { kind: "etcdMember", member: 0 };

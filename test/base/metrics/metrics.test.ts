@@ -1,9 +1,9 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { Level } from "../../../src/base/metrics/level.js";
-import { Quantiles, quantileSorted } from "../../../src/base/metrics/quantiles.js";
-import { SeriesRecorder } from "../../../src/base/metrics/series.js";
-import { Tally } from "../../../src/base/metrics/tally.js";
+import { Level } from "../../../src/base/metrics/level.ts";
+import { Quantiles, quantileSorted } from "../../../src/base/metrics/quantiles.ts";
+import { SeriesRecorder } from "../../../src/base/metrics/series.ts";
+import { Tally } from "../../../src/base/metrics/tally.ts";
 
 describe("a tally", () => {
   it("computes the mean and the extremes", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { spansUpTo } from "../../../src/base/metrics/recovery-breakdown.js";
+import { spansUpTo } from "../../../src/base/metrics/recovery-breakdown.ts";
 
 describe("the spans of a recovery breakdown", () => {
   it("are consecutive and add up to the total, ignoring milestones outside it", () => {

@@ -4,7 +4,7 @@ import {
   parseNamespacedName,
   parseSubject,
   qualifiedName,
-} from "../../../src/base/metrics/subject.js";
+} from "../../../src/base/metrics/subject.ts";
 
 describe("a subject", () => {
   it.each([

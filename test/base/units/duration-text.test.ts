@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { durationText } from "../../../src/base/units/duration-text.js";
-import { DAY, HOUR, MILLISECOND, MINUTE, SECOND } from "../../../src/base/units/time.js";
+import { durationText } from "../../../src/base/units/duration-text.ts";
+import { DAY, HOUR, MILLISECOND, MINUTE, SECOND } from "../../../src/base/units/time.ts";
 
 describe("durationText", () => {
   it.each([

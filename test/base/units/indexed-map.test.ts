@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { IndexedMap } from "../../../src/base/units/indexed-map.js";
+import { IndexedMap } from "../../../src/base/units/indexed-map.ts";
 
 it("an IndexedMap lists the values of each index key in the insertion order of a Map", async () => {
   const some = fc.array(fc.constantFrom("a", "b", "c", "d"), { maxLength: 3 });

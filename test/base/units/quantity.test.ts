@@ -7,7 +7,7 @@ import {
   milliValue,
   parseQuantity,
   wholeValue,
-} from "../../../src/base/units/quantity.js";
+} from "../../../src/base/units/quantity.ts";
 
 const GIGA = 1_000_000_000n;
 const NANO_EXPONENT = 9;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { asUtf8, decodeChunks, decodeText, encodeLike } from "../../../src/base/units/text.js";
+import { asUtf8, decodeChunks, decodeText, encodeLike } from "../../../src/base/units/text.ts";
 
 const TEXT = "# Köln €\r\nname: 😀\n";
 

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { writtenValue } from "../../../src/app/web/values/units.js";
-import { defaultResolutionUs, durationText } from "../../../src/base/units/duration-text.js";
+import { writtenValue } from "../../../src/app/web/values/units.ts";
+import { defaultResolutionUs, durationText } from "../../../src/base/units/duration-text.ts";
 import {
   DAY,
   formatDuration,
@@ -11,10 +11,10 @@ import {
   parseCompactDuration,
   parseDuration,
   SECOND,
-} from "../../../src/base/units/time.js";
-import { parseSheetTime } from "../../../src/drill/sheet-times.js";
-import { durationIn } from "../../../src/scenario/init/table/durations.js";
-import { duration } from "../../../src/scenario/scalars.js";
+} from "../../../src/base/units/time.ts";
+import { parseSheetTime } from "../../../src/drill/sheet-times.ts";
+import { durationIn } from "../../../src/scenario/init/table/durations.ts";
+import { duration } from "../../../src/scenario/scalars.ts";
 
 describe("Durations", () => {
   it.each([

@@ -2,12 +2,12 @@
 
 import { join } from "node:path";
 import { afterAll, describe, expect, it, vi } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import type { Design } from "../../../src/capacity/designs/design.js";
-import { type ChosenDesign, findDesign } from "../../../src/capacity/designs/plan-designs.js";
-import { LAST_STAGE, type TrialStage } from "../../../src/capacity/designs/trial-runner.js";
-import { PlanStopped } from "../../../src/capacity/plan-options.js";
-import { Workspace } from "../../app/cli/harness.js";
+import { present } from "../../../src/base/assert.ts";
+import type { Design } from "../../../src/capacity/designs/design.ts";
+import { type ChosenDesign, findDesign } from "../../../src/capacity/designs/plan-designs.ts";
+import { LAST_STAGE, type TrialStage } from "../../../src/capacity/designs/trial-runner.ts";
+import { PlanStopped } from "../../../src/capacity/plan-options.ts";
+import { Workspace } from "../../app/cli/harness.ts";
 import {
   CITY,
   type Company,
@@ -18,7 +18,7 @@ import {
   searchOf,
   TIMES,
   workload,
-} from "./support.js";
+} from "./support.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import type { DesignBasis } from "../../../src/capacity/designs/basis.js";
-import { withRequirements } from "../../../src/capacity/designs/design-requirements.js";
-import type { Goal } from "../../../src/capacity/designs/goal.js";
-import type { ScenarioSpec } from "../../../src/scenario/schema/scenario.js";
-import { DB, type Partly, partly } from "../../hand-made.js";
+import type { DesignBasis } from "../../../src/capacity/designs/basis.ts";
+import { withRequirements } from "../../../src/capacity/designs/design-requirements.ts";
+import type { Goal } from "../../../src/capacity/designs/goal.ts";
+import type { ScenarioSpec } from "../../../src/scenario/schema/scenario.ts";
+import { DB, type Partly, partly } from "../../hand-made.ts";
 
 function requirementsOf(
   spec: Partly<ScenarioSpec>,

@@ -2,12 +2,12 @@
 
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import type { Design } from "../../../src/capacity/designs/design.js";
-import { scenarioOf } from "../../../src/capacity/designs/design-scenario.js";
-import { Workspace } from "../../app/cli/harness.js";
-import { refusalOf } from "../refusal.js";
-import { CITY, type Company, PG, PORTAL, rpo, rto, searchOf, TIMES, workload } from "./support.js";
+import { present } from "../../../src/base/assert.ts";
+import type { Design } from "../../../src/capacity/designs/design.ts";
+import { scenarioOf } from "../../../src/capacity/designs/design-scenario.ts";
+import { Workspace } from "../../app/cli/harness.ts";
+import { refusalOf } from "../refusal.ts";
+import { CITY, type Company, PG, PORTAL, rpo, rto, searchOf, TIMES, workload } from "./support.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

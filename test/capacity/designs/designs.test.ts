@@ -1,14 +1,14 @@
 /** The rules that make designs from a scenario. Nothing is simulated here. */
 
 import { afterAll, describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { certainMisses } from "../../../src/capacity/designs/arithmetic.js";
-import type { Design } from "../../../src/capacity/designs/design.js";
-import { modelOfDesign, scenarioOf } from "../../../src/capacity/designs/design-scenario.js";
-import { liftedRules } from "../../../src/capacity/designs/lifted-rules.js";
-import { runbooksOf } from "../../../src/scenario/designs/runbooks.js";
-import { Workspace } from "../../app/cli/harness.js";
-import { CITY, type Company, NOT_IN_B, PG, rpo, rto, searchOf, TIMES, workload } from "./support.js";
+import { present } from "../../../src/base/assert.ts";
+import { certainMisses } from "../../../src/capacity/designs/arithmetic.ts";
+import type { Design } from "../../../src/capacity/designs/design.ts";
+import { modelOfDesign, scenarioOf } from "../../../src/capacity/designs/design-scenario.ts";
+import { liftedRules } from "../../../src/capacity/designs/lifted-rules.ts";
+import { runbooksOf } from "../../../src/scenario/designs/runbooks.ts";
+import { Workspace } from "../../app/cli/harness.ts";
+import { CITY, type Company, NOT_IN_B, PG, rpo, rto, searchOf, TIMES, workload } from "./support.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

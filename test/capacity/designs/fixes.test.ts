@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { isDesignFix } from "../../../src/capacity/designs/fixes.js";
-import type { FixName } from "../../../src/remedies/list/remedy.js";
-import { modelWith, partly } from "../../hand-made.js";
+import { isDesignFix } from "../../../src/capacity/designs/fixes.ts";
+import type { FixName } from "../../../src/remedies/list/remedy.ts";
+import { modelWith, partly } from "../../hand-made.ts";
 
 const model = modelWith({ data: [{ of: "mirrored", source: { copies: [] } }, { of: "replicated" }] });
 

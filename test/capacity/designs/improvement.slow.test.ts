@@ -1,9 +1,9 @@
 /** Fixes, load and the order of pods, for a portal without a database. */
 import { afterAll, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { Sizer } from "../../../src/capacity/designs/sizes.js";
-import { Workspace } from "../../app/cli/harness.js";
-import { CITY, type Company, rto, scenarioOfCompany, searchOf, TIMES, workload } from "./support.js";
+import { present } from "../../../src/base/assert.ts";
+import { Sizer } from "../../../src/capacity/designs/sizes.ts";
+import { Workspace } from "../../app/cli/harness.ts";
+import { CITY, type Company, rto, scenarioOfCompany, searchOf, TIMES, workload } from "./support.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { Workspace } from "../../app/cli/harness.js";
+import { Workspace } from "../../app/cli/harness.ts";
 import {
   CITY,
   type Company,
@@ -13,7 +13,7 @@ import {
   rto,
   scenarioOfCompany,
   searchOf,
-} from "./support.js";
+} from "./support.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,12 +1,12 @@
 /** The search that tries likely failures first, against one that suspects none and so runs every stage in full. */
 import { join } from "node:path";
 import { afterAll, expect, it, vi } from "vitest";
-import { type DesignPlan, findDesign } from "../../../src/capacity/designs/plan-designs.js";
-import { DesignRejections } from "../../../src/capacity/designs/rejections.js";
-import { designAnswer } from "../../../src/report/designs/answer.js";
-import { designRow } from "../../../src/report/designs/csv-files.js";
-import { Workspace } from "../../app/cli/harness.js";
-import { type Company, rpo, rto, scenarioOfCompany, TIMES } from "./support.js";
+import { type DesignPlan, findDesign } from "../../../src/capacity/designs/plan-designs.ts";
+import { DesignRejections } from "../../../src/capacity/designs/rejections.ts";
+import { designAnswer } from "../../../src/report/designs/answer.ts";
+import { designRow } from "../../../src/report/designs/csv-files.ts";
+import { Workspace } from "../../app/cli/harness.ts";
+import { type Company, rpo, rto, scenarioOfCompany, TIMES } from "./support.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -8,10 +8,10 @@ import {
   recoverySeconds,
   unmeasured,
   worstLike,
-} from "../../../src/capacity/designs/misses.js";
-import type { DesignTrial } from "../../../src/capacity/designs/trial.js";
-import { compileObjectives } from "../../../src/scenario/objectives.js";
-import { DB, type Partly, partly, SERVICE, WEB } from "../../hand-made.js";
+} from "../../../src/capacity/designs/misses.ts";
+import type { DesignTrial } from "../../../src/capacity/designs/trial.ts";
+import { compileObjectives } from "../../../src/scenario/objectives.ts";
+import { DB, type Partly, partly, SERVICE, WEB } from "../../hand-made.ts";
 
 it("states the worst value among the trials of one failure, as the table of designs does", () => {
   const of = "service/default/web";

@@ -1,8 +1,8 @@
 import { afterAll, describe, expect, it } from "vitest";
-import { scenarioOf } from "../../../src/capacity/designs/design-scenario.js";
-import { placedSteps } from "../../../src/scenario/designs/placed-steps.js";
-import { Workspace } from "../../app/cli/harness.js";
-import { CITY, rto, searchOf, TIMES } from "./support.js";
+import { scenarioOf } from "../../../src/capacity/designs/design-scenario.ts";
+import { placedSteps } from "../../../src/scenario/designs/placed-steps.ts";
+import { Workspace } from "../../app/cli/harness.ts";
+import { CITY, rto, searchOf, TIMES } from "./support.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

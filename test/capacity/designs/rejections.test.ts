@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { type Design, TODAY } from "../../../src/capacity/designs/design.js";
-import { DesignRejections } from "../../../src/capacity/designs/rejections.js";
+import { type Design, TODAY } from "../../../src/capacity/designs/design.ts";
+import { DesignRejections } from "../../../src/capacity/designs/rejections.ts";
 
 const STRETCHED: Design = { ...TODAY, layout: "stretched", etcd: { a: 1, far: 2 } };
 const CASES = ["a", "b", "far"].map((name) => ({

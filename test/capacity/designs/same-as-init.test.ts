@@ -2,18 +2,18 @@
 
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { basisOf } from "../../../src/capacity/designs/basis.js";
-import { candidatesOf } from "../../../src/capacity/designs/candidates.js";
-import { controlPlanes, modelOfDesign, scenarioOf } from "../../../src/capacity/designs/design-scenario.js";
-import { goalOf, objectivesOf } from "../../../src/capacity/designs/goal.js";
-import { currentCounts } from "../../../src/capacity/pools.js";
-import { clustersOf } from "../../../src/cluster/model/clusters.js";
-import type { Model } from "../../../src/cluster/model/model.js";
-import { compileAndValidate, openScenario } from "../../../src/experiments/input/open-scenario.js";
-import { sketchOf } from "../../../src/report/layout-sketch.js";
-import { Workspace } from "../../app/cli/harness.js";
-import { studyOf, THREE_CENTRES, tableWith } from "../../scenario/init/generated-study.js";
+import { present } from "../../../src/base/assert.ts";
+import { basisOf } from "../../../src/capacity/designs/basis.ts";
+import { candidatesOf } from "../../../src/capacity/designs/candidates.ts";
+import { controlPlanes, modelOfDesign, scenarioOf } from "../../../src/capacity/designs/design-scenario.ts";
+import { goalOf, objectivesOf } from "../../../src/capacity/designs/goal.ts";
+import { currentCounts } from "../../../src/capacity/pools.ts";
+import { clustersOf } from "../../../src/cluster/model/clusters.ts";
+import type { Model } from "../../../src/cluster/model/model.ts";
+import { compileAndValidate, openScenario } from "../../../src/experiments/input/open-scenario.ts";
+import { sketchOf } from "../../../src/report/layout-sketch.ts";
+import { Workspace } from "../../app/cli/harness.ts";
+import { studyOf, THREE_CENTRES, tableWith } from "../../scenario/init/generated-study.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

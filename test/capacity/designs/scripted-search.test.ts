@@ -1,18 +1,18 @@
 /** Tests the search for a design and for its fixes without simulations: a function says how each trial ends. */
 
 import { afterAll, describe, expect, it, vi } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { challenged, challengedChoice } from "../../../src/capacity/designs/challenged-choice.js";
-import { improvedAnswer, improvedNearest } from "../../../src/capacity/designs/improvement.js";
-import { DesignSearch } from "../../../src/capacity/designs/search.js";
-import type { Sizer } from "../../../src/capacity/designs/sizes.js";
-import { conflictIn, tradeOffsOf } from "../../../src/capacity/designs/trade-offs.js";
-import type { DesignTrial } from "../../../src/capacity/designs/trial.js";
-import { LAST_STAGE, type TrialCase, type TrialRunner } from "../../../src/capacity/designs/trial-runner.js";
-import type { DiagnosedNeed } from "../../../src/remedies/fixes/fix.js";
-import { Workspace } from "../../app/cli/harness.js";
-import { partly } from "../../hand-made.js";
-import { PORTAL, rto, searchOf } from "./support.js";
+import { present } from "../../../src/base/assert.ts";
+import { challenged, challengedChoice } from "../../../src/capacity/designs/challenged-choice.ts";
+import { improvedAnswer, improvedNearest } from "../../../src/capacity/designs/improvement.ts";
+import { DesignSearch } from "../../../src/capacity/designs/search.ts";
+import type { Sizer } from "../../../src/capacity/designs/sizes.ts";
+import { conflictIn, tradeOffsOf } from "../../../src/capacity/designs/trade-offs.ts";
+import type { DesignTrial } from "../../../src/capacity/designs/trial.ts";
+import { LAST_STAGE, type TrialCase, type TrialRunner } from "../../../src/capacity/designs/trial-runner.ts";
+import type { DiagnosedNeed } from "../../../src/remedies/fixes/fix.ts";
+import { Workspace } from "../../app/cli/harness.ts";
+import { partly } from "../../hand-made.ts";
+import { PORTAL, rto, searchOf } from "./support.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

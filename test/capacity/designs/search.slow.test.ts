@@ -3,17 +3,17 @@ import { join } from "node:path";
 
 import seedrandom from "seedrandom";
 import { afterAll, describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { scenarioOf } from "../../../src/capacity/designs/design-scenario.js";
-import { plannedDesign } from "../../../src/capacity/designs/planned-design.js";
-import type { RatedDesign } from "../../../src/capacity/designs/search.js";
-import { LAST_STAGE } from "../../../src/capacity/designs/trial-runner.js";
-import { pricePerHour } from "../../../src/cluster/model/prices.js";
-import { fileSource } from "../../../src/kube/read/files.js";
-import { writeLatencyOf } from "../../../src/report/designs/figures.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { Workspace } from "../../app/cli/harness.js";
-import { CITY, type Company, REMOTE_MS, rpo, rto, searchOf, TIMES } from "./support.js";
+import { present } from "../../../src/base/assert.ts";
+import { scenarioOf } from "../../../src/capacity/designs/design-scenario.ts";
+import { plannedDesign } from "../../../src/capacity/designs/planned-design.ts";
+import type { RatedDesign } from "../../../src/capacity/designs/search.ts";
+import { LAST_STAGE } from "../../../src/capacity/designs/trial-runner.ts";
+import { pricePerHour } from "../../../src/cluster/model/prices.ts";
+import { fileSource } from "../../../src/kube/read/files.ts";
+import { writeLatencyOf } from "../../../src/report/designs/figures.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import { Workspace } from "../../app/cli/harness.ts";
+import { CITY, type Company, REMOTE_MS, rpo, rto, searchOf, TIMES } from "./support.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,11 +1,11 @@
 /** Tests how a design is sized, and how it grows after a hand-made trial. Its 16 pods fill four nodes. */
 import { afterAll, describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { Sizer } from "../../../src/capacity/designs/sizes.js";
-import type { DesignTrial } from "../../../src/capacity/designs/trial.js";
-import { Workspace } from "../../app/cli/harness.js";
-import { type Partly, partly } from "../../hand-made.js";
-import { CITY, PG, PORTAL, rto, searchOf, workload } from "./support.js";
+import { present } from "../../../src/base/assert.ts";
+import { Sizer } from "../../../src/capacity/designs/sizes.ts";
+import type { DesignTrial } from "../../../src/capacity/designs/trial.ts";
+import { Workspace } from "../../app/cli/harness.ts";
+import { type Partly, partly } from "../../hand-made.ts";
+import { CITY, PG, PORTAL, rto, searchOf, workload } from "./support.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,13 +1,13 @@
 /** A small company with a portal and a database, and the search for its design. */
 import { join } from "node:path";
-import { basisOf } from "../../../src/capacity/designs/basis.js";
-import { goalOf, objectivesOf } from "../../../src/capacity/designs/goal.js";
-import { DesignSearch } from "../../../src/capacity/designs/search.js";
-import { Sizer } from "../../../src/capacity/designs/sizes.js";
-import { TrialRunner } from "../../../src/capacity/designs/trial-runner.js";
-import type { PlanOptions } from "../../../src/capacity/plan-options.js";
-import { openScenario } from "../../../src/experiments/input/open-scenario.js";
-import type { Workspace } from "../../app/cli/harness.js";
+import { basisOf } from "../../../src/capacity/designs/basis.ts";
+import { goalOf, objectivesOf } from "../../../src/capacity/designs/goal.ts";
+import { DesignSearch } from "../../../src/capacity/designs/search.ts";
+import { Sizer } from "../../../src/capacity/designs/sizes.ts";
+import { TrialRunner } from "../../../src/capacity/designs/trial-runner.ts";
+import type { PlanOptions } from "../../../src/capacity/plan-options.ts";
+import { openScenario } from "../../../src/experiments/input/open-scenario.ts";
+import type { Workspace } from "../../app/cli/harness.ts";
 
 export interface Company {
   readonly objectives?: readonly object[];

@@ -1,10 +1,10 @@
 import { afterAll, expect, it } from "vitest";
-import { TODAY } from "../../../src/capacity/designs/design.js";
-import { scenarioOf } from "../../../src/capacity/designs/design-scenario.js";
-import { type StoredTrial, TrialRunner } from "../../../src/capacity/designs/trial-runner.js";
-import type { EndedRun } from "../../../src/experiments/runner/runs.js";
-import { Workspace } from "../../app/cli/harness.js";
-import { rto, searchOf } from "./support.js";
+import { TODAY } from "../../../src/capacity/designs/design.ts";
+import { scenarioOf } from "../../../src/capacity/designs/design-scenario.ts";
+import { type StoredTrial, TrialRunner } from "../../../src/capacity/designs/trial-runner.ts";
+import type { EndedRun } from "../../../src/experiments/runner/runs.ts";
+import { Workspace } from "../../app/cli/harness.ts";
+import { rto, searchOf } from "./support.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,18 +1,18 @@
 import { describe, expect, it } from "vitest";
-import type { Risk } from "../../../src/assessment/challenge/risks.js";
-import { decidingMisses } from "../../../src/assessment/challenge/risks.js";
+import type { Risk } from "../../../src/assessment/challenge/risks.ts";
+import { decidingMisses } from "../../../src/assessment/challenge/risks.ts";
 import {
   challengeContextIn,
   extremeMonths,
   monthlyRisks,
   shrunkText,
-} from "../../../src/capacity/months/month-risks.js";
-import type { Timeline } from "../../../src/capacity/months/timeline.js";
-import type { PlanRisks } from "../../../src/capacity/risks.js";
-import type { Proof } from "../../../src/capacity/verifier.js";
-import type { PlacementHistory } from "../../../src/outages/placement-kinds.js";
-import { DB, partly, WEB } from "../../hand-made.js";
-import { demandWith } from "../demands.js";
+} from "../../../src/capacity/months/month-risks.ts";
+import type { Timeline } from "../../../src/capacity/months/timeline.ts";
+import type { PlanRisks } from "../../../src/capacity/risks.ts";
+import type { Proof } from "../../../src/capacity/verifier.ts";
+import type { PlacementHistory } from "../../../src/outages/placement-kinds.ts";
+import { DB, partly, WEB } from "../../hand-made.ts";
+import { demandWith } from "../demands.ts";
 
 /** Has the replicas of each Deployment by month, from today. Each replica requests one CPU. */
 function timelineOf(sizes: Record<string, number[]>): Timeline {

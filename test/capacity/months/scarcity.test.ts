@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { scarceResources } from "../../../src/capacity/months/scarcity.js";
-import type { MonthStep } from "../../../src/capacity/months/schedule.js";
-import type { Planner } from "../../../src/capacity/plan.js";
-import type { FitResult } from "../../../src/placement/pools/plan-cluster.js";
-import { type Partly, partly } from "../../hand-made.js";
-import { demandWith } from "../demands.js";
+import { scarceResources } from "../../../src/capacity/months/scarcity.ts";
+import type { MonthStep } from "../../../src/capacity/months/schedule.ts";
+import type { Planner } from "../../../src/capacity/plan.ts";
+import type { FitResult } from "../../../src/placement/pools/plan-cluster.ts";
+import { type Partly, partly } from "../../hand-made.ts";
+import { demandWith } from "../demands.ts";
 
 /** Each pool has 20 CPUs today, and 10 after a loss. */
 const now = { "a/web": 2, "a/db": 2 };

@@ -1,15 +1,15 @@
 /** Small applications for the tests of fixes. */
 
-import { fail, present } from "../../../src/base/assert.js";
-import type { Mapping } from "../../../src/kube/read/operators/manifest.js";
-import { Problems } from "../../../src/kube/read/problems.js";
-import { readWithRaw } from "../../../src/kube/read/snapshot.js";
-import { writeYaml } from "../../../src/kube/read/yaml.js";
-import { readYaml } from "../../../src/kube/read/yaml-reader.js";
-import { type FixTarget, Manifests } from "../../../src/remedies/manifests/targets.js";
-import type { Remedy, RemedyStep } from "../../../src/remedies/workloads/remedy.js";
-import { clusterFacts } from "../../../src/scenario/init/facts.js";
-import type { ApplicationsInput } from "../../../src/scenario/schema/applications.js";
+import { fail, present } from "../../../src/base/assert.ts";
+import type { Mapping } from "../../../src/kube/read/operators/manifest.ts";
+import { Problems } from "../../../src/kube/read/problems.ts";
+import { readWithRaw } from "../../../src/kube/read/snapshot.ts";
+import { writeYaml } from "../../../src/kube/read/yaml.ts";
+import { readYaml } from "../../../src/kube/read/yaml-reader.ts";
+import { type FixTarget, Manifests } from "../../../src/remedies/manifests/targets.ts";
+import type { Remedy, RemedyStep } from "../../../src/remedies/workloads/remedy.ts";
+import { clusterFacts } from "../../../src/scenario/init/facts.ts";
+import type { ApplicationsInput } from "../../../src/scenario/schema/applications.ts";
 
 export const ZONE = "topology.kubernetes.io/zone";
 export const HOSTNAME = "kubernetes.io/hostname";

@@ -4,27 +4,27 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { valueAt } from "../../../src/base/units/plain-data.js";
-import { decodeText } from "../../../src/base/units/text.js";
-import { kustomizeFiles } from "../../../src/check/fixes/kustomize.js";
-import { writeFiles } from "../../../src/experiments/input/files.js";
-import type { Mapping } from "../../../src/kube/read/operators/manifest.js";
-import { Problems } from "../../../src/kube/read/problems.js";
-import { readYaml } from "../../../src/kube/read/yaml-reader.js";
-import { WrittenObjects } from "../../../src/remedies/manifests/edits.js";
-import { editInPlace } from "../../../src/remedies/manifests/in-place.js";
-import * as disruptions from "../../../src/remedies/workloads/disruptions.js";
-import * as placement from "../../../src/remedies/workloads/placement.js";
-import * as pods from "../../../src/remedies/workloads/pods.js";
-import * as replicas from "../../../src/remedies/workloads/replicas.js";
+import { present } from "../../../src/base/assert.ts";
+import { valueAt } from "../../../src/base/units/plain-data.ts";
+import { decodeText } from "../../../src/base/units/text.ts";
+import { kustomizeFiles } from "../../../src/check/fixes/kustomize.ts";
+import { writeFiles } from "../../../src/experiments/input/files.ts";
+import type { Mapping } from "../../../src/kube/read/operators/manifest.ts";
+import { Problems } from "../../../src/kube/read/problems.ts";
+import { readYaml } from "../../../src/kube/read/yaml-reader.ts";
+import { WrittenObjects } from "../../../src/remedies/manifests/edits.ts";
+import { editInPlace } from "../../../src/remedies/manifests/in-place.ts";
+import * as disruptions from "../../../src/remedies/workloads/disruptions.ts";
+import * as placement from "../../../src/remedies/workloads/placement.ts";
+import * as pods from "../../../src/remedies/workloads/pods.ts";
+import * as replicas from "../../../src/remedies/workloads/replicas.ts";
 import {
   type ApiServer,
   hasApiServer,
   isOnPath,
   START_TIMEOUT_MS,
   startApiServer,
-} from "../../real-api-server.js";
+} from "../../real-api-server.ts";
 import {
   application,
   autoscaler,
@@ -38,7 +38,7 @@ import {
   stepOf,
   ZONE,
   zoneSpread,
-} from "./applications.js";
+} from "./applications.ts";
 
 const { unpinned: _, ...ofPlacement } = placement;
 const REMEDIES = {

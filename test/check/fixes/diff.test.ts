@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { diffText } from "../../../src/check/fixes/diff.js";
+import { diffText } from "../../../src/check/fixes/diff.ts";
 
 const HEAD = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\n";
 

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { writeEdits } from "../../../src/check/fixes/edited-files.js";
+import { writeEdits } from "../../../src/check/fixes/edited-files.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seatrial-edits-"));
 afterAll(() => rmSync(folder, { recursive: true }));

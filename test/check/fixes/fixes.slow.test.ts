@@ -4,16 +4,16 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { Finding } from "../../../src/base/check/result.js";
-import { decodeText } from "../../../src/base/units/text.js";
-import { type FoundFixes, findFixes } from "../../../src/check/fixes/find.js";
-import { Problems } from "../../../src/kube/read/problems.js";
-import type { YamlDocument } from "../../../src/kube/read/yaml-document.js";
-import { readYaml } from "../../../src/kube/read/yaml-reader.js";
-import { applyEdits, WrittenObjects } from "../../../src/remedies/manifests/edits.js";
-import { editInPlace } from "../../../src/remedies/manifests/in-place.js";
-import { isOnPath } from "../../real-api-server.js";
-import { assess } from "../harness.js";
+import type { Finding } from "../../../src/base/check/result.ts";
+import { decodeText } from "../../../src/base/units/text.ts";
+import { type FoundFixes, findFixes } from "../../../src/check/fixes/find.ts";
+import { Problems } from "../../../src/kube/read/problems.ts";
+import type { YamlDocument } from "../../../src/kube/read/yaml-document.ts";
+import { readYaml } from "../../../src/kube/read/yaml-reader.ts";
+import { applyEdits, WrittenObjects } from "../../../src/remedies/manifests/edits.ts";
+import { editInPlace } from "../../../src/remedies/manifests/in-place.ts";
+import { isOnPath } from "../../real-api-server.ts";
+import { assess } from "../harness.ts";
 import {
   application,
   budget,
@@ -25,7 +25,7 @@ import {
   ownTerms,
   ZONE,
   zoneSpread,
-} from "./applications.js";
+} from "./applications.ts";
 
 const spread = (name: string) => ({
   topologySpreadConstraints: [zoneSpread(name, { nodeTaintsPolicy: "Honor" })],

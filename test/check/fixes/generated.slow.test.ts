@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { Problems } from "../../../src/kube/read/problems.js";
-import { readManifestYaml } from "../../../src/kube/read/yaml-reader.js";
-import { checkedWithFixes, inputOf } from "../harness.js";
+import { Problems } from "../../../src/kube/read/problems.ts";
+import { readManifestYaml } from "../../../src/kube/read/yaml-reader.ts";
+import { checkedWithFixes, inputOf } from "../harness.ts";
 
 function application(name: string, comment: string): string {
   return `---

@@ -1,11 +1,11 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { decodeText } from "../../../src/base/units/text.js";
-import { Problems } from "../../../src/kube/read/problems.js";
-import type { YamlDocument, YamlPath } from "../../../src/kube/read/yaml-document.js";
-import { readManifestYaml, readYaml } from "../../../src/kube/read/yaml-reader.js";
-import { applyEdits, type Edit, manifestKey } from "../../../src/remedies/manifests/edits.js";
-import { editInPlace } from "../../../src/remedies/manifests/in-place.js";
+import { decodeText } from "../../../src/base/units/text.ts";
+import { Problems } from "../../../src/kube/read/problems.ts";
+import type { YamlDocument, YamlPath } from "../../../src/kube/read/yaml-document.ts";
+import { readManifestYaml, readYaml } from "../../../src/kube/read/yaml-reader.ts";
+import { applyEdits, type Edit, manifestKey } from "../../../src/remedies/manifests/edits.ts";
+import { editInPlace } from "../../../src/remedies/manifests/in-place.ts";
 
 const WEB = manifestKey("apps", "Deployment", "", "web");
 const HEAD = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\n";

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { applicationOf, questionAboutRestart } from "../../../src/remedies/manifests/replication.js";
-import { oneAtATime, surgeFirst } from "../../../src/remedies/workloads/disruptions.js";
-import { requireSpread, spreadAllMembers, unpin } from "../../../src/remedies/workloads/placement.js";
-import { preStopSleep, readinessProbe, shorterTolerations } from "../../../src/remedies/workloads/pods.js";
-import type { Remedy } from "../../../src/remedies/workloads/remedy.js";
-import { oddMembers, secondReplica } from "../../../src/remedies/workloads/replicas.js";
-import type { ApplicationsInput } from "../../../src/scenario/schema/applications.js";
+import { present } from "../../../src/base/assert.ts";
+import { applicationOf, questionAboutRestart } from "../../../src/remedies/manifests/replication.ts";
+import { oneAtATime, surgeFirst } from "../../../src/remedies/workloads/disruptions.ts";
+import { requireSpread, spreadAllMembers, unpin } from "../../../src/remedies/workloads/placement.ts";
+import { preStopSleep, readinessProbe, shorterTolerations } from "../../../src/remedies/workloads/pods.ts";
+import type { Remedy } from "../../../src/remedies/workloads/remedy.ts";
+import { oddMembers, secondReplica } from "../../../src/remedies/workloads/replicas.ts";
+import type { ApplicationsInput } from "../../../src/scenario/schema/applications.ts";
 import {
   application,
   budget,
@@ -17,7 +17,7 @@ import {
   type Parts,
   ZONE,
   zoneSpread,
-} from "./applications.js";
+} from "./applications.ts";
 
 const STATEFUL = "statefulset/default/a";
 

@@ -1,14 +1,14 @@
 /** Which changes the manifests show to be safe, and which question the owner gets otherwise. */
 import { describe, expect, it } from "vitest";
-import { addedProbe } from "../../../src/remedies/manifests/evidence.js";
-import { questionAboutRestart } from "../../../src/remedies/manifests/replication.js";
-import { questionText } from "../../../src/remedies/safety.js";
+import { addedProbe } from "../../../src/remedies/manifests/evidence.ts";
+import { questionAboutRestart } from "../../../src/remedies/manifests/replication.ts";
+import { questionText } from "../../../src/remedies/safety.ts";
 import {
   oneAtATime,
   replaceOne,
   stopFirst,
   surgeFirst,
-} from "../../../src/remedies/workloads/disruptions.js";
+} from "../../../src/remedies/workloads/disruptions.ts";
 import {
   dropMinDomains,
   honorTaints,
@@ -16,15 +16,15 @@ import {
   relaxAntiAffinity,
   requireSpread,
   unpin,
-} from "../../../src/remedies/workloads/placement.js";
+} from "../../../src/remedies/workloads/placement.ts";
 import {
   higherPriority,
   preStopSleep,
   readinessProbe,
   shorterTolerations,
-} from "../../../src/remedies/workloads/pods.js";
-import type { Remedy, RemedyStep } from "../../../src/remedies/workloads/remedy.js";
-import { oddMembers, secondReplica, thirdReplica } from "../../../src/remedies/workloads/replicas.js";
+} from "../../../src/remedies/workloads/pods.ts";
+import type { Remedy, RemedyStep } from "../../../src/remedies/workloads/remedy.ts";
+import { oddMembers, secondReplica, thirdReplica } from "../../../src/remedies/workloads/replicas.ts";
 import {
   application,
   autoscaler,
@@ -39,7 +39,7 @@ import {
   targetOf,
   ZONE,
   zoneSpread,
-} from "./applications.js";
+} from "./applications.ts";
 
 const ANY = { "seatrial.dev/application": "any" };
 const RECREATE = { strategy: { type: "Recreate" } };

@@ -1,16 +1,16 @@
 /** Tests the search against a scripted assessment, whose rules are simple enough to know the right answer. */
 import { describe, expect, it } from "vitest";
-import type { Finding } from "../../../src/base/check/result.js";
-import { type FixOptions, findFixes } from "../../../src/check/fixes/find.js";
-import { treatmentOf } from "../../../src/check/fixes/treatments.js";
-import type { RuleName } from "../../../src/check/rules/list.js";
-import type { Assess } from "../../../src/check/types.js";
-import type { Deployment } from "../../../src/kube/api/workloads.js";
-import { Problems } from "../../../src/kube/read/problems.js";
-import { readWithRaw } from "../../../src/kube/read/snapshot.js";
-import { readYaml } from "../../../src/kube/read/yaml-reader.js";
-import { clusterFacts } from "../../../src/scenario/init/facts.js";
-import { application } from "./applications.js";
+import type { Finding } from "../../../src/base/check/result.ts";
+import { type FixOptions, findFixes } from "../../../src/check/fixes/find.ts";
+import { treatmentOf } from "../../../src/check/fixes/treatments.ts";
+import type { RuleName } from "../../../src/check/rules/list.ts";
+import type { Assess } from "../../../src/check/types.ts";
+import type { Deployment } from "../../../src/kube/api/workloads.ts";
+import { Problems } from "../../../src/kube/read/problems.ts";
+import { readWithRaw } from "../../../src/kube/read/snapshot.ts";
+import { readYaml } from "../../../src/kube/read/yaml-reader.ts";
+import { clusterFacts } from "../../../src/scenario/init/facts.ts";
+import { application } from "./applications.ts";
 
 const ZONES = ["a", "b", "c"];
 

@@ -1,7 +1,7 @@
 /** Compares what a check judges with and without the settings that `check --init` writes. */
 import { describe, expect, it } from "vitest";
-import { app, type Files } from "../repository/in-memory.js";
-import { ARGO, argo, folder, guessed, judged, OVERLAYS } from "./repositories.js";
+import { app, type Files } from "../repository/in-memory.ts";
+import { ARGO, argo, folder, guessed, judged, OVERLAYS } from "./repositories.ts";
 
 describe("check --init", () => {
   it.each<[string, Files]>([

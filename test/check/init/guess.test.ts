@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { valueAt } from "../../../src/base/units/plain-data.js";
-import { withNeededPlaceholders } from "../../../src/repository/listed-placeholders.js";
-import type { Render } from "../../../src/repository/types.js";
-import { configText } from "../../report/check/results.js";
-import { app, chart, opened } from "../repository/in-memory.js";
-import { ARGO, argo, folder, guessed, judged, OVERLAYS } from "./repositories.js";
+import { present } from "../../../src/base/assert.ts";
+import { valueAt } from "../../../src/base/units/plain-data.ts";
+import { withNeededPlaceholders } from "../../../src/repository/listed-placeholders.ts";
+import type { Render } from "../../../src/repository/types.ts";
+import { configText } from "../../report/check/results.ts";
+import { app, chart, opened } from "../repository/in-memory.ts";
+import { ARGO, argo, folder, guessed, judged, OVERLAYS } from "./repositories.ts";
 
 describe("check --init", () => {
   it("lists the sources and production, with reasons", async () => {

@@ -1,10 +1,10 @@
 /** Small repositories, the settings that `check --init` guesses for them, and what a check then judges. */
 import { parse } from "yaml";
-import { guessSettings } from "../../../src/check/init/guess.js";
-import { settingsText } from "../../../src/check/init/text.js";
-import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
-import { remembered } from "../../../src/repository/render/repository-files.js";
-import { app, type Files, object, opened } from "../repository/in-memory.js";
+import { guessSettings } from "../../../src/check/init/guess.ts";
+import { settingsText } from "../../../src/check/init/text.ts";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
+import { remembered } from "../../../src/repository/render/repository-files.ts";
+import { app, type Files, object, opened } from "../repository/in-memory.ts";
 
 export const folder = (path: string, text = app(path.replaceAll("/", "-"))): Files => ({
   [`${path}/kustomization.yaml`]: "resources: [app.yaml]\n",

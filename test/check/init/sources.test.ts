@@ -1,9 +1,9 @@
 /** Proposes the entries of `spec.sources` for hand-made releases. */
 import { expect, it } from "vitest";
-import { guessSources } from "../../../src/check/init/sources.js";
-import type { Release, Repository } from "../../../src/repository/types.js";
-import { type Partly, partly } from "../../hand-made.js";
-import { memory } from "../../scenario/support.js";
+import { guessSources } from "../../../src/check/init/sources.ts";
+import type { Release, Repository } from "../../../src/repository/types.ts";
+import { type Partly, partly } from "../../hand-made.ts";
+import { memory } from "../../scenario/support.ts";
 
 const FILES = ["web.yaml", "app/a.yaml", "app/b.yaml", "app/c.yml", "stages/dev.yaml", "stages/db.yaml"];
 

@@ -2,10 +2,10 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { openCheckFiles } from "../../../src/check/open-check.js";
-import { openEnvironments } from "../../../src/check/open-environments.js";
-import { fileSource } from "../../../src/kube/read/files.js";
-import { app, type Files, object } from "./in-memory.js";
+import { openCheckFiles } from "../../../src/check/open-check.ts";
+import { openEnvironments } from "../../../src/check/open-environments.ts";
+import { fileSource } from "../../../src/kube/read/files.ts";
+import { app, type Files, object } from "./in-memory.ts";
 
 /** Opens the Git checkout `shop`. `links` maps its paths to others beside it. */
 async function openedOnDisk(files: Files, links: Files = {}, paths = ["."]) {

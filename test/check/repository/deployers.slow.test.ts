@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { app, chart, object, opened } from "./in-memory.js";
+import { app, chart, object, opened } from "./in-memory.ts";
 
 const URL = "https://git.example/team/repo.git";
 const OWN = { kind: "GitRepository", name: "flux-system" };

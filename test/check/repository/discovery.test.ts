@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { app, chart, type Files, object, opened } from "./in-memory.js";
+import { app, chart, type Files, object, opened } from "./in-memory.ts";
 
 const overlay = (folder: string, text = ""): Files => ({
   [`${folder}/kustomization.yaml`]: `resources: [../../base]\n${text}`,

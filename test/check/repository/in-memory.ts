@@ -1,8 +1,8 @@
 /** Opens a repository whose files are in memory. No program renders it, so a chart shows only which source it is. */
-import { NO_CONFIG } from "../../../src/check/config.js";
-import { openCheckFiles } from "../../../src/check/open-check.js";
-import { openEnvironments, type SourceOptions } from "../../../src/check/open-environments.js";
-import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
+import { NO_CONFIG } from "../../../src/check/config.ts";
+import { openCheckFiles } from "../../../src/check/open-check.ts";
+import { openEnvironments, type SourceOptions } from "../../../src/check/open-environments.ts";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
 
 export type Files = Readonly<Record<string, string>>;
 

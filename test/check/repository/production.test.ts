@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { SourceOptions } from "../../../src/check/open-environments.js";
-import { isOtherStage } from "../../../src/repository/discovery/stages.js";
-import { app, chart, type Files, object, opened } from "./in-memory.js";
+import type { SourceOptions } from "../../../src/check/open-environments.ts";
+import { isOtherStage } from "../../../src/repository/discovery/stages.ts";
+import { app, chart, type Files, object, opened } from "./in-memory.ts";
 
 const folder = (path: string, name = path.replaceAll("/", "-")): Files => ({
   [`${path}/kustomization.yaml`]: "resources: [app.yaml]\n",

@@ -1,13 +1,13 @@
 /** Renders small repositories with the real programs, and compares the objects with what Flux or Argo CD would apply. */
 import { describe, expect, it, onTestFinished } from "vitest";
-import { valueAt } from "../../../src/base/units/plain-data.js";
-import { NO_CONFIG } from "../../../src/check/config.js";
-import { openEnvironments } from "../../../src/check/open-environments.js";
-import { fileSource } from "../../../src/kube/read/files.js";
-import { isOnPath } from "../../real-api-server.js";
-import { repository, skipGarbageCollection } from "../../repository/render/support.js";
-import { assess } from "../harness.js";
-import { app, chart, type Files, object, opened } from "./in-memory.js";
+import { valueAt } from "../../../src/base/units/plain-data.ts";
+import { NO_CONFIG } from "../../../src/check/config.ts";
+import { openEnvironments } from "../../../src/check/open-environments.ts";
+import { fileSource } from "../../../src/kube/read/files.ts";
+import { isOnPath } from "../../real-api-server.ts";
+import { repository, skipGarbageCollection } from "../../repository/render/support.ts";
+import { assess } from "../harness.ts";
+import { app, chart, type Files, object, opened } from "./in-memory.ts";
 
 const OWN = { kind: "GitRepository", name: "flux-system" };
 const REMOTE = "https://git.example/other/proxy//deploy?ref=v1";

@@ -1,11 +1,11 @@
 /** Tests the admission webhooks whose rules match the writes of the controllers. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { calledWebhooks } from "../../../src/kube/rules/pod-webhooks.js";
-import { diagnose } from "../../../src/outages/diagnosis/diagnose.js";
-import { app, company } from "../../outages/company.js";
-import { webhook } from "../../scenario/evidence/objects.js";
+import { present } from "../../../src/base/assert.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { calledWebhooks } from "../../../src/kube/rules/pod-webhooks.ts";
+import { diagnose } from "../../../src/outages/diagnosis/diagnose.ts";
+import { app, company } from "../../outages/company.ts";
+import { webhook } from "../../scenario/evidence/objects.ts";
 
 const IN_A = { nodeSelector: { "topology.kubernetes.io/zone": "a" } };
 const compiled = (rule: object, fields = {}) =>

@@ -1,8 +1,8 @@
 /** Tests that operators and autoscalers work on the side of a partition that has the etcd quorum, whichever it is. */
 import { describe, expect, it } from "vitest";
-import type { Replication } from "../../../src/base/metrics/replication.js";
-import { MINUTE } from "../../../src/base/units/time.js";
-import { app, type Parts, run } from "../requests/runs.js";
+import type { Replication } from "../../../src/base/metrics/replication.ts";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import { app, type Parts, run } from "../requests/runs.ts";
 
 const STRETCHED = "{ etcd: { members: { a: 1, b: 1, c: 1 } } }";
 

@@ -3,8 +3,8 @@
  * (docs/validation/control-plane.md).
  */
 import { describe, expect, it } from "vitest";
-import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { clusterOf, compiledOf, threeCentresScenario } from "../scenarios.js";
+import { MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import { clusterOf, compiledOf, threeCentresScenario } from "../scenarios.ts";
 
 function oneServer(failures: string, arrivals = "98s") {
   return compiledOf(

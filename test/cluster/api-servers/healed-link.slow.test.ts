@@ -1,7 +1,7 @@
 /** A healed network partition, compared with measurements of real clusters (docs/validation/control-plane.md). */
 import { describe, expect, it } from "vitest";
-import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { clusterOf, threeCentresScenario } from "../scenarios.js";
+import { MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import { clusterOf, threeCentresScenario } from "../scenarios.ts";
 
 describe("a link that heals after a long partition", () => {
   it("carries traffic again within 30 s, however long the partition lasted (measured: 9 to 16 s after 100 and 150 s)", () => {

@@ -1,16 +1,16 @@
 /** Tests the requests that an API server rejects because it has reached its in-flight limit. */
 import { describe, expect, it } from "vitest";
-import { MILLISECOND, MINUTE, SECOND } from "../../../src/base/units/time.js";
-import type { Variate } from "../../../src/base/units/variate.js";
+import { MILLISECOND, MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import type { Variate } from "../../../src/base/units/variate.ts";
 import {
   ListQueue,
   RETRY_AFTER_US,
   relistCost,
   Writers,
-} from "../../../src/cluster/api-servers/in-flight.js";
-import type { ScenarioModel } from "../../../src/cluster/model/model.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { clusterOf, threeCentresScenario } from "../scenarios.js";
+} from "../../../src/cluster/api-servers/in-flight.ts";
+import type { ScenarioModel } from "../../../src/cluster/model/model.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { clusterOf, threeCentresScenario } from "../scenarios.ts";
 
 /**
  * A reference implementation that simulates each LIST request separately. `count` requests arrive evenly over

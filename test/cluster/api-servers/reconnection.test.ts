@@ -1,7 +1,7 @@
 /** Compares the back-off delays of reconnecting clients with measurements. */
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import { RelistBackoff, reconnectedUs, relistedUs } from "../../../src/cluster/api-servers/reconnection.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { RelistBackoff, reconnectedUs, relistedUs } from "../../../src/cluster/api-servers/reconnection.ts";
 
 /**
  * Replaces the random number generator with a constant, so that each jittered back-off delay equals its mean.

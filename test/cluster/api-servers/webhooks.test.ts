@@ -1,7 +1,7 @@
 /** Tests admission webhooks whose pods are unavailable: which workloads get no new pods, and for how long. */
 import { describe, expect, it } from "vitest";
-import { MINUTE } from "../../../src/base/units/time.js";
-import { clusterOf, compiledOf } from "../scenarios.js";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import { clusterOf, compiledOf } from "../scenarios.ts";
 
 interface Setup {
   readonly policy?: string;

@@ -1,5 +1,5 @@
 /** Users in zone a call web, which calls a store whose primary is beside it. Zone b is 1 ms away, and c 10 ms. */
-import { DB, run, service, withVolumes, workload } from "./harness.js";
+import { DB, run, service, withVolumes, workload } from "./harness.ts";
 
 export const WEB = "deployment/default/web";
 

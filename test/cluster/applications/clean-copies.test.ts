@@ -1,9 +1,9 @@
 /** Tests the choice of a clean copy. The damage began 20m before its notice, and the restore starts 30m after that. */
 import { expect, it } from "vitest";
-import type { DataDamage } from "../../../src/base/failures/fault-injector.js";
-import { DAY, HOUR, MINUTE } from "../../../src/base/units/time.js";
-import { newestCleanCopy, type RestoreStart } from "../../../src/cluster/applications/rules/clean-copies.js";
-import type { RecoveryModel } from "../../../src/cluster/applications/rules/model.js";
+import type { DataDamage } from "../../../src/base/failures/fault-injector.ts";
+import { DAY, HOUR, MINUTE } from "../../../src/base/units/time.ts";
+import { newestCleanCopy, type RestoreStart } from "../../../src/cluster/applications/rules/clean-copies.ts";
+import type { RecoveryModel } from "../../../src/cluster/applications/rules/model.ts";
 
 const DAILY = { everyUs: DAY, centres: [0], restoreUs: 3 * HOUR };
 const WEEKLY = { everyUs: 7 * DAY, centres: [1], restoreUs: 8 * HOUR, isProtected: true };

@@ -1,12 +1,12 @@
 /** The expected times are sums of round trips: 2 ms to zone b and 20 ms to zone c. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { blend, expectedUs, fixed, untilEnded } from "../../../src/cluster/network/rules/durations.js";
-import { compile } from "../../../src/scenario/compile/compile.js";
-import { parseScenario } from "../../../src/scenario/scenario.js";
-import { type Callers, callers, WEB } from "./callers.js";
-import { TOPOLOGY } from "./disasters.js";
-import { DB, run, scenarioText, service, workload } from "./harness.js";
+import { present } from "../../../src/base/assert.ts";
+import { blend, expectedUs, fixed, untilEnded } from "../../../src/cluster/network/rules/durations.ts";
+import { compile } from "../../../src/scenario/compile/compile.ts";
+import { parseScenario } from "../../../src/scenario/scenario.ts";
+import { type Callers, callers, WEB } from "./callers.ts";
+import { TOPOLOGY } from "./disasters.ts";
+import { DB, run, scenarioText, service, workload } from "./harness.ts";
 
 const MONGODB = { rule: { profile: "mongodb" } };
 const PATRONI = { rule: { profile: "patroni", replication: { mode: "sync" } } };

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { Confirmations } from "../../../src/cluster/applications/confirmations.js";
-import type { Member } from "../../../src/cluster/applications/members.js";
-import type { ReplicationModel, StoreModel } from "../../../src/cluster/applications/rules/model.js";
-import { partly, seconds } from "../../hand-made.js";
-import { threeMembers } from "./hand-made-members.js";
+import { Confirmations } from "../../../src/cluster/applications/confirmations.ts";
+import type { Member } from "../../../src/cluster/applications/members.ts";
+import type { ReplicationModel, StoreModel } from "../../../src/cluster/applications/rules/model.ts";
+import { partly, seconds } from "../../hand-made.ts";
+import { threeMembers } from "./hand-made-members.ts";
 
 const TIMEOUT = { timeoutUs: seconds(10) };
 const REPLACEMENT = { replacementUs: seconds(30) };

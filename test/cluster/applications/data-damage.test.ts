@@ -3,11 +3,11 @@
  * restore takes 60 s, and a promotion 5 s. The store takes 100 writes a second.
  */
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { SECOND } from "../../../src/base/units/time.js";
-import { cut, type Disaster, disaster, inZone, lost, RELAX, TOPOLOGY } from "./disasters.js";
-import { DB, runUnpaired, service, withVolumes, workload } from "./harness.js";
-import { backupOf, runDatabase, subjectOf } from "./single-database.js";
+import { present } from "../../../src/base/assert.ts";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { cut, type Disaster, disaster, inZone, lost, RELAX, TOPOLOGY } from "./disasters.ts";
+import { DB, runUnpaired, service, withVolumes, workload } from "./harness.ts";
+import { backupOf, runDatabase, subjectOf } from "./single-database.ts";
 
 const ASYNC = { serves: "primary", replication: { mode: "async", lag: "2s" } };
 const SYNC = { serves: "primary", replication: { mode: "sync" } };

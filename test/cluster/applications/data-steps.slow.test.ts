@@ -1,15 +1,15 @@
 /** Tests the steps on data, and the copying of data, in whole runs. Failures begin at 300s, and runs end at 1200s. */
 
 import { afterAll, afterEach, describe, expect, it, vi } from "vitest";
-import { Backups } from "../../../src/cluster/applications/backups.js";
-import { Replication } from "../../../src/cluster/applications/replication.js";
-import { type Copy, WriteLog } from "../../../src/cluster/applications/write-log.js";
-import { recoveryTimeOf } from "../../../src/outages/recovery-time.js";
-import { Workspace } from "../../app/cli/harness.js";
-import { trialFacts } from "../../hand-made.js";
-import { sentenceWith } from "../../printed-text.js";
-import { miscountedWrites } from "../fuzz/combinations/acknowledged-writes.js";
-import { compiledOf } from "../scenarios.js";
+import { Backups } from "../../../src/cluster/applications/backups.ts";
+import { Replication } from "../../../src/cluster/applications/replication.ts";
+import { type Copy, WriteLog } from "../../../src/cluster/applications/write-log.ts";
+import { recoveryTimeOf } from "../../../src/outages/recovery-time.ts";
+import { Workspace } from "../../app/cli/harness.ts";
+import { trialFacts } from "../../hand-made.ts";
+import { sentenceWith } from "../../printed-text.ts";
+import { miscountedWrites } from "../fuzz/combinations/acknowledged-writes.ts";
+import { compiledOf } from "../scenarios.ts";
 import {
   cityCutOff,
   cityLost,
@@ -23,8 +23,8 @@ import {
   specOf,
   TOPOLOGY,
   UNRELAX,
-} from "./disasters.js";
-import { DB, scenarioText, service, workload } from "./harness.js";
+} from "./disasters.ts";
+import { DB, scenarioText, service, workload } from "./harness.ts";
 
 const ASYNC = { serves: "primary", replication: { mode: "async", lag: "2s" } };
 const patroni = (mode: string, more: object = {}) => ({

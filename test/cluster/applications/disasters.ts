@@ -2,8 +2,8 @@
  * Runs a database in the zones a, b and c through failures and runbooks. The zones a and b form the site `city`, and
  * each link carries 1 MB/s. The database takes 100 writes a second, and its primary is in a.
  */
-import { SECOND } from "../../../src/base/units/time.js";
-import { DB, run, runUnpaired, service, workload } from "./harness.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { DB, run, runUnpaired, service, workload } from "./harness.ts";
 
 const nodePools = [{ name: "w", count: 1, allocatable: { cpu: "8", memory: "32Gi" } }];
 

@@ -2,16 +2,16 @@
 
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { quorumOutcomes } from "../../../src/outages/aftermath.js";
-import { diagnose } from "../../../src/outages/diagnosis/diagnose.js";
-import { recoveryTimeOf } from "../../../src/outages/recovery-time.js";
-import { adviceFor } from "../../../src/remedies/list/list.js";
-import { trialFacts } from "../../hand-made.js";
-import { compiledOf } from "../scenarios.js";
-import { cityLost, cut, lost, TOPOLOGY } from "./disasters.js";
-import { run, runUnpaired, service, workload } from "./harness.js";
+import { present } from "../../../src/base/assert.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { quorumOutcomes } from "../../../src/outages/aftermath.ts";
+import { diagnose } from "../../../src/outages/diagnosis/diagnose.ts";
+import { recoveryTimeOf } from "../../../src/outages/recovery-time.ts";
+import { adviceFor } from "../../../src/remedies/list/list.ts";
+import { trialFacts } from "../../hand-made.ts";
+import { compiledOf } from "../scenarios.ts";
+import { cityLost, cut, lost, TOPOLOGY } from "./disasters.ts";
+import { run, runUnpaired, service, workload } from "./harness.ts";
 
 const of = "external/orders";
 const WEB = "deployment/default/web";

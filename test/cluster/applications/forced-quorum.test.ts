@@ -1,6 +1,6 @@
 /** A quorum needs all three members, and the link between a and c is down from 5m to 12m. Only b then has one. */
 import { expect, it } from "vitest";
-import { cut, disaster, inZone, lost } from "./disasters.js";
+import { cut, disaster, inZone, lost } from "./disasters.ts";
 
 function forcedInC(rule: object, ...later: object[]) {
   return disaster({

@@ -1,6 +1,6 @@
 /** Hand-made members of a store, for tests of one of its rules. A test changes their state directly. */
-import type { Member, Members } from "../../../src/cluster/applications/members.js";
-import { type Partly, partly, podRecord, seconds } from "../../hand-made.js";
+import type { Member, Members } from "../../../src/cluster/applications/members.ts";
+import { type Partly, partly, podRecord, seconds } from "../../hand-made.ts";
 
 /** The members a, b and c run in the centres 0, 1 and 2, and have 100s of writes. */
 export function threeMembers(fields: Partly<Members> = {}) {

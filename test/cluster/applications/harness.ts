@@ -1,11 +1,11 @@
 /** A scenario with three zones, a control plane in a fourth, and the manifests of one application. */
 
-import { present } from "../../../src/base/assert.js";
-import type { Replication } from "../../../src/base/metrics/replication.js";
-import { SECOND } from "../../../src/base/units/time.js";
-import { pairedRunsOf } from "../../../src/cluster/simulate.js";
-import { registryWith } from "../../../src/policies/registry.js";
-import { clusterOf, compiledOf } from "../scenarios.js";
+import { present } from "../../../src/base/assert.ts";
+import type { Replication } from "../../../src/base/metrics/replication.ts";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { pairedRunsOf } from "../../../src/cluster/simulate.ts";
+import { registryWith } from "../../../src/policies/registry.ts";
+import { clusterOf, compiledOf } from "../scenarios.ts";
 
 export const DB = "statefulset/default/db";
 

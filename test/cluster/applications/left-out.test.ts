@@ -1,10 +1,10 @@
 /** Tests what becomes of member a once the others have gone on without it. */
 import { describe, expect, it } from "vitest";
-import { LeftOut } from "../../../src/cluster/applications/left-out.js";
-import type { Member } from "../../../src/cluster/applications/members.js";
-import { OldSide } from "../../../src/cluster/applications/old-side.js";
-import { partly } from "../../hand-made.js";
-import { threeMembers } from "./hand-made-members.js";
+import { LeftOut } from "../../../src/cluster/applications/left-out.ts";
+import type { Member } from "../../../src/cluster/applications/members.ts";
+import { OldSide } from "../../../src/cluster/applications/old-side.ts";
+import { partly } from "../../hand-made.ts";
+import { threeMembers } from "./hand-made-members.ts";
 
 it.each([
   ["rejoin", 2, "apart reached", "follows back"],

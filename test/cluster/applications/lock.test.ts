@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { Lock } from "../../../src/cluster/applications/lock.js";
-import { partly, seconds } from "../../hand-made.js";
-import { threeMembers } from "./hand-made-members.js";
+import { Lock } from "../../../src/cluster/applications/lock.ts";
+import { partly, seconds } from "../../hand-made.ts";
+import { threeMembers } from "./hand-made-members.ts";
 
 /** Member a has last renewed a lock of 30s at 100s. It writes 200 bytes per second. */
 function lockOf({ isInEtcd = false, failsafe = true } = {}) {

@@ -1,7 +1,7 @@
 /** Tests the failovers that the built-in profiles derive from an application's own settings. */
 import { describe, expect, it } from "vitest";
-import { compiledOf } from "../scenarios.js";
-import { DB, run, scenarioText, service, workload } from "./harness.js";
+import { compiledOf } from "../scenarios.ts";
+import { DB, run, scenarioText, service, workload } from "./harness.ts";
 
 const ZONES = ["a", "b", "c"];
 

@@ -1,7 +1,7 @@
 /** An application has one member in each of two clusters. Cluster 0 is the primary one. */
 import { expect, it } from "vitest";
-import { Members } from "../../../src/cluster/applications/members.js";
-import { DB, modelWith, partly, podRecord } from "../../hand-made.js";
+import { Members } from "../../../src/cluster/applications/members.ts";
+import { DB, modelWith, partly, podRecord } from "../../hand-made.ts";
 
 it.each([
   ["async", ["active", "active"], [0, 1]],

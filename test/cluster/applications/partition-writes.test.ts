@@ -1,7 +1,7 @@
 /** Each centre has one broker, and each broker has every partition. */
 import { expect, it } from "vitest";
-import { planPartitions } from "../../../src/cluster/applications/rules/partition-writes.js";
-import { DB } from "../../hand-made.js";
+import { planPartitions } from "../../../src/cluster/applications/rules/partition-writes.ts";
+import { DB } from "../../hand-made.ts";
 
 it.each([
   [[0], []],

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { topicsOf } from "../../../src/cluster/applications/rules/model.js";
-import { partitionAdvice } from "../../../src/remedies/list/partitions.js";
-import { compile } from "../../../src/scenario/compile/compile.js";
-import { parseScenario } from "../../../src/scenario/scenario.js";
-import { strimzi } from "../../scenario/applications/stores.js";
-import { compiledOf } from "../scenarios.js";
-import { DB, run, runUnpaired, scenarioText, service, workload } from "./harness.js";
+import { present } from "../../../src/base/assert.ts";
+import { topicsOf } from "../../../src/cluster/applications/rules/model.ts";
+import { partitionAdvice } from "../../../src/remedies/list/partitions.ts";
+import { compile } from "../../../src/scenario/compile/compile.ts";
+import { parseScenario } from "../../../src/scenario/scenario.ts";
+import { strimzi } from "../../scenario/applications/stores.ts";
+import { compiledOf } from "../scenarios.ts";
+import { DB, run, runUnpaired, scenarioText, service, workload } from "./harness.ts";
 
 const ZONE = "topology.kubernetes.io/zone";
 const CONTROLLER = "statefulset/default/controller";

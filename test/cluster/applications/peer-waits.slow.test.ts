@@ -1,10 +1,10 @@
 /** Three members, one in each zone. Whatever happens to them begins at 300 s, and 900 s of the run are left. */
 import { describe, expect, it } from "vitest";
-import { MINUTE } from "../../../src/base/units/time.js";
-import { manualActionFor, recoveryTimeOf } from "../../../src/outages/recovery-time.js";
-import { trialFacts } from "../../hand-made.js";
-import { compiledOf } from "../scenarios.js";
-import { DB, run, runUnpaired, scenarioText, service, withVolumes, workload } from "./harness.js";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import { manualActionFor, recoveryTimeOf } from "../../../src/outages/recovery-time.ts";
+import { trialFacts } from "../../hand-made.ts";
+import { compiledOf } from "../scenarios.ts";
+import { DB, run, runUnpaired, scenarioText, service, withVolumes, workload } from "./harness.ts";
 
 const SERVICE = "service/default/db";
 const exec = (command: string) => ({ exec: { command: command.split(" ") } });

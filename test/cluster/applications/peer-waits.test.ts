@@ -1,10 +1,10 @@
 /** Tests the rule `quorum` on members that keep running. Their readiness probes fail after 3 periods of 10s. */
 import { expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { PeerWaits } from "../../../src/cluster/applications/peer-waits.js";
-import type { PodRecord } from "../../../src/cluster/store/records.js";
-import { partly, podRecord, seconds } from "../../hand-made.js";
-import { threeMembers } from "./hand-made-members.js";
+import { present } from "../../../src/base/assert.ts";
+import { PeerWaits } from "../../../src/cluster/applications/peer-waits.ts";
+import type { PodRecord } from "../../../src/cluster/store/records.ts";
+import { partly, podRecord, seconds } from "../../hand-made.ts";
+import { threeMembers } from "./hand-made-members.ts";
 
 function probedMembers() {
   const store = threeMembers({ votersOf: () => partly({ quorum: 2 }) });

@@ -1,11 +1,11 @@
 /** A store outside the cluster, with replicas in the zones a and b and a failover of 60 s. Failures begin at 300 s. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import type { PlacedStoreModel } from "../../../src/cluster/applications/rules/places.js";
-import { runModel } from "../../../src/cluster/simulate.js";
-import { compiledOf } from "../scenarios.js";
-import { cityLost, cut, lost, TOPOLOGY } from "./disasters.js";
-import { scenarioText, workload } from "./harness.js";
+import { present } from "../../../src/base/assert.ts";
+import type { PlacedStoreModel } from "../../../src/cluster/applications/rules/places.ts";
+import { runModel } from "../../../src/cluster/simulate.ts";
+import { compiledOf } from "../scenarios.ts";
+import { cityLost, cut, lost, TOPOLOGY } from "./disasters.ts";
+import { scenarioText, workload } from "./harness.ts";
 
 const [A, B, C] = [0, 1, 2] as const;
 const STORE: PlacedStoreModel = {

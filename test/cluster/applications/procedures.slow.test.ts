@@ -10,8 +10,8 @@ import {
   lost,
   RELAX,
   UNRELAX,
-} from "./disasters.js";
-import { DB } from "./harness.js";
+} from "./disasters.ts";
+import { DB } from "./harness.ts";
 
 const FORCE = inZone("forceQuorum", "c");
 const PROMOTE = inZone("promoteReplica", "c");

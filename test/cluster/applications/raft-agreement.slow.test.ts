@@ -3,13 +3,13 @@
  * must agree on the members at which a write succeeds once elections have settled.
  */
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { BareGroup } from "../../../tools/bare-raft/group.js";
-import type { BareFault } from "../../../tools/bare-raft/model.js";
-import { clusterOf, compiledOf } from "../scenarios.js";
-import { DB, scenarioText, workload } from "./harness.js";
+import { present } from "../../../src/base/assert.ts";
+import { MILLISECOND, SECOND } from "../../../src/base/units/time.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { BareGroup } from "../../../tools/bare-raft/group.ts";
+import type { BareFault } from "../../../tools/bare-raft/model.ts";
+import { clusterOf, compiledOf } from "../scenarios.ts";
+import { DB, scenarioText, workload } from "./harness.ts";
 
 /** `npm run nightly` raises the number. */
 const SEEDS = Number(process.env.SEATRIAL_CASES ?? 12);

@@ -1,12 +1,12 @@
 /** Tests which steps a store gets for a loss. */
 
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import type { ApplicationModel } from "../../../src/cluster/applications/rules/model.js";
-import { recoverySteps, type StoreLoss } from "../../../src/cluster/applications/rules/recovery-steps.js";
-import { proceduresOf } from "../../../src/scenario/applications/procedure-table.js";
-import { BUILT_IN_PROFILES } from "../../../src/scenario/applications/registry.js";
-import { constant, partly } from "../../hand-made.js";
+import { present } from "../../../src/base/assert.ts";
+import type { ApplicationModel } from "../../../src/cluster/applications/rules/model.ts";
+import { recoverySteps, type StoreLoss } from "../../../src/cluster/applications/rules/recovery-steps.ts";
+import { proceduresOf } from "../../../src/scenario/applications/procedure-table.ts";
+import { BUILT_IN_PROFILES } from "../../../src/scenario/applications/registry.ts";
+import { constant, partly } from "../../hand-made.ts";
 
 function storeOf(name: string, fields: Partial<ApplicationModel> = {}): ApplicationModel {
   const profile = BUILT_IN_PROFILES.find((one) => one.name === name);

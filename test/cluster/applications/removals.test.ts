@@ -1,9 +1,9 @@
 /** Member a leads. It notices a crash after 1s and a silence after 20s, and then needs 3s to remove the member. */
 import { expect, it } from "vitest";
-import { Removals } from "../../../src/cluster/applications/removals.js";
-import { mean } from "../../../src/engine/variates.js";
-import { constant, partly, seconds } from "../../hand-made.js";
-import { threeMembers } from "./hand-made-members.js";
+import { Removals } from "../../../src/cluster/applications/removals.ts";
+import { mean } from "../../../src/engine/variates.ts";
+import { constant, partly, seconds } from "../../hand-made.ts";
+import { threeMembers } from "./hand-made-members.ts";
 
 it.each([
   { isDeleted: true, isSilent: false, handover: true, blockedSeconds: 0 },

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { replicaSets } from "../../../src/cluster/applications/rules/replica-sets.js";
+import { replicaSets } from "../../../src/cluster/applications/rules/replica-sets.ts";
 
 type Racks = readonly (readonly number[])[];
 

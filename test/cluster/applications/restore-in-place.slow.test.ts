@@ -1,11 +1,11 @@
 /** Tests `restoreData` into a store that serves. The step begins at 480 s, the restore takes 60 s and a promotion 5 s. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { compiledOf } from "../scenarios.js";
-import { cut, type Disaster, disaster, inZone, lost, OBJECTS, specOf } from "./disasters.js";
-import { DB, scenarioText } from "./harness.js";
-import { runDatabase, subjectOf } from "./single-database.js";
+import { present } from "../../../src/base/assert.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { compiledOf } from "../scenarios.ts";
+import { cut, type Disaster, disaster, inZone, lost, OBJECTS, specOf } from "./disasters.ts";
+import { DB, scenarioText } from "./harness.ts";
+import { runDatabase, subjectOf } from "./single-database.ts";
 
 const ASYNC = { serves: "primary", replication: { mode: "async", lag: "2s" } };
 const backup = (location: string) => ({ backup: { every: "2m", in: location, restore: "1m" } });

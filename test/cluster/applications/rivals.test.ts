@@ -1,12 +1,12 @@
 /** Member a is cut off, and c takes its office at 100s. The tests count the seconds for which a still accepts writes. */
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import type { Member } from "../../../src/cluster/applications/members.js";
-import { Rivals } from "../../../src/cluster/applications/rivals.js";
-import type { ApplicationModel } from "../../../src/cluster/applications/rules/model.js";
-import { NO_DATA } from "../../../src/cluster/applications/write-log.js";
-import { constant, modelWith, type Partly, partly, seconds } from "../../hand-made.js";
-import { threeMembers } from "./hand-made-members.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import type { Member } from "../../../src/cluster/applications/members.ts";
+import { Rivals } from "../../../src/cluster/applications/rivals.ts";
+import type { ApplicationModel } from "../../../src/cluster/applications/rules/model.ts";
+import { NO_DATA } from "../../../src/cluster/applications/write-log.ts";
+import { constant, modelWith, type Partly, partly, seconds } from "../../hand-made.ts";
+import { threeMembers } from "./hand-made-members.ts";
 
 const SYNC = { replication: { confirmations: 1, timeoutUs: Infinity } };
 const MAJORITY = { replication: { confirmations: "majority", timeoutUs: Infinity } } as const;

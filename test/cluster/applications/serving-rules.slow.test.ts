@@ -1,7 +1,7 @@
 /** Tests the serving rules in whole runs. Failures begin at 5m. */
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import { DB, run, runUnpaired, service, workload } from "./harness.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { DB, run, runUnpaired, service, workload } from "./harness.ts";
 
 const PLAIN = [workload("db", ["a", "b", "c"]), service("db", { app: "db" })];
 const LABELLED = [

@@ -1,16 +1,16 @@
 /** A database with one pod, on two nodes in each of the zones a and b (the city) and c. It starts in the zone a. */
 
-import { releasedKindOf } from "../../../src/assessment/released-reasons.js";
-import { present } from "../../../src/base/assert.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { objectiveContext } from "../../../src/experiments/runner/objective-context.js";
-import { evaluateObjectives } from "../../../src/experiments/runner/objectives.js";
-import { summarise } from "../../../src/experiments/statistics/summary.js";
-import { trialFactsOf } from "../../../src/outages/trial-facts.js";
-import { compileObjectives } from "../../../src/scenario/objectives.js";
-import { judgeRuns } from "../../assessment/judgement/judge-runs.js";
-import { compiledOf } from "../scenarios.js";
-import { scenarioText, service } from "./harness.js";
+import { releasedKindOf } from "../../../src/assessment/released-reasons.ts";
+import { present } from "../../../src/base/assert.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { objectiveContext } from "../../../src/experiments/runner/objective-context.ts";
+import { evaluateObjectives } from "../../../src/experiments/runner/objectives.ts";
+import { summarise } from "../../../src/experiments/statistics/summary.ts";
+import { trialFactsOf } from "../../../src/outages/trial-facts.ts";
+import { compileObjectives } from "../../../src/scenario/objectives.ts";
+import { judgeRuns } from "../../assessment/judgement/judge-runs.ts";
+import { compiledOf } from "../scenarios.ts";
+import { scenarioText, service } from "./harness.ts";
 
 const ZONE = "topology.kubernetes.io/zone";
 const nodePools = [{ name: "w", count: 2, allocatable: { cpu: "8", memory: "32Gi" } }];

@@ -1,8 +1,8 @@
 /** Tests where the data of a database with one pod lives, and when its RPO is known. */
 import { describe, expect, it } from "vitest";
-import { compiledOf } from "../scenarios.js";
-import { cityLost, disaster, lost } from "./disasters.js";
-import { DB, scenarioText, service, workload } from "./harness.js";
+import { compiledOf } from "../scenarios.ts";
+import { cityLost, disaster, lost } from "./disasters.ts";
+import { DB, scenarioText, service, workload } from "./harness.ts";
 import {
   backupOf,
   compileDatabase,
@@ -11,7 +11,7 @@ import {
   restoreSteps,
   runDatabase,
   subjectOf,
-} from "./single-database.js";
+} from "./single-database.ts";
 
 const nodeLost = (database: Database, more = {}) => ({
   failures: [{ kind: "power", scope: { nodeOf: subjectOf(database) }, at: "3m", ...more }],

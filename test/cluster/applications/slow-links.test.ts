@@ -1,7 +1,7 @@
 /** Tests what slow and lossy links do to the roles, the commits and the lag of a store. */
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import { DB, runUnpaired, service, workload } from "./harness.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { DB, runUnpaired, service, workload } from "./harness.ts";
 
 const OBJECTS = [workload("db", ["a", "b", "c"]), service("db", { app: "db" })];
 const links = (...pairs: string[]) => ({ all: pairs.map((pair) => ({ between: pair.split("-") })) });

@@ -1,11 +1,11 @@
 /** Tests when an isolated primary of CloudNativePG stops, and what its open sessions lose. */
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import { mean } from "../../../src/engine/variates.js";
-import { summaryOf } from "../../../src/report/summary/summary.js";
-import { inputOf } from "../../report/hand-made-runs.js";
-import { compiledOf } from "../scenarios.js";
-import { DB, run, scenarioText, service, workload } from "./harness.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { mean } from "../../../src/engine/variates.ts";
+import { summaryOf } from "../../../src/report/summary/summary.ts";
+import { inputOf } from "../../report/hand-made-runs.ts";
+import { compiledOf } from "../scenarios.ts";
+import { DB, run, scenarioText, service, workload } from "./harness.ts";
 
 describe("a Cluster resource", () => {
   function secondsOf(spec: object, version = "1.28.0") {

@@ -1,13 +1,13 @@
 /** Tests what each step of a runbook answers in hand-made states. Member a is the primary, and the step acts on c. */
 import { describe, expect, it, vi } from "vitest";
-import type { CleanCopy, CopyChoice } from "../../../src/base/metrics/damage-facts.js";
-import type { Reach } from "../../../src/cluster/applications/backups.js";
-import type { ApplicationModel, DataStep } from "../../../src/cluster/applications/rules/model.js";
-import type { Procedure } from "../../../src/cluster/applications/rules/procedures.js";
-import { type Attempt, type Progress, StepActions } from "../../../src/cluster/applications/step-actions.js";
-import { WriteLog } from "../../../src/cluster/applications/write-log.js";
-import { constant, DB, type Partly, partly, seconds } from "../../hand-made.js";
-import { threeMembers } from "./hand-made-members.js";
+import type { CleanCopy, CopyChoice } from "../../../src/base/metrics/damage-facts.ts";
+import type { Reach } from "../../../src/cluster/applications/backups.ts";
+import type { ApplicationModel, DataStep } from "../../../src/cluster/applications/rules/model.ts";
+import type { Procedure } from "../../../src/cluster/applications/rules/procedures.ts";
+import { type Attempt, type Progress, StepActions } from "../../../src/cluster/applications/step-actions.ts";
+import { WriteLog } from "../../../src/cluster/applications/write-log.ts";
+import { constant, DB, type Partly, partly, seconds } from "../../hand-made.ts";
+import { threeMembers } from "./hand-made-members.ts";
 
 type State =
   | "primary down"

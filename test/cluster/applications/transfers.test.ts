@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import type { Replica } from "../../../src/cluster/applications/replicas.js";
-import { Transfers } from "../../../src/cluster/applications/transfers.js";
-import { NO_DATA, WriteLog } from "../../../src/cluster/applications/write-log.js";
-import { partly, seconds } from "../../hand-made.js";
+import type { Replica } from "../../../src/cluster/applications/replicas.ts";
+import { Transfers } from "../../../src/cluster/applications/transfers.ts";
+import { NO_DATA, WriteLog } from "../../../src/cluster/applications/write-log.ts";
+import { partly, seconds } from "../../hand-made.ts";
 
 const MB = 1e6;
 

@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import { addedOutages } from "../../../src/cluster/attribution/added-outages.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { addedOutages } from "../../../src/cluster/attribution/added-outages.ts";
 import {
   isOngoing,
   lastTimeAbove,
   levelBefore,
   outagesIn,
   type UserView,
-} from "../../../src/cluster/attribution/outage-periods.js";
-import { causeRow, DB, seconds, successHistory, WEB } from "../../hand-made.js";
+} from "../../../src/cluster/attribution/outage-periods.ts";
+import { causeRow, DB, seconds, successHistory, WEB } from "../../hand-made.ts";
 
 const RULES = { recoveryThreshold: 0.99, recoveryHoldUs: seconds(10), horizonUs: seconds(1000), lagUs: 0 };
 

@@ -1,14 +1,14 @@
 /** Tests the blame for outages with hand-made paired runs. A recovery needs 99 % of the earlier success rate for 10s. */
 import { describe, expect, it, vi } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import type { CauseRow } from "../../../src/base/metrics/causes.js";
-import { counterfactualsOf, type Suspect } from "../../../src/cluster/attribution/counterfactuals.js";
-import { RunBlame } from "../../../src/cluster/attribution/run-blame.js";
-import type { ActorModel } from "../../../src/cluster/model/manual-actions.js";
-import type { PairedRuns, UserRecord } from "../../../src/cluster/paired-runs.js";
-import { differingRecoveries, recoveryOf, slowestOf } from "../../../src/cluster/results/recovery-time.js";
-import type { Simulated } from "../../../src/cluster/simulate.js";
-import { causeRow, failureModel, modelWith, SERVICE, seconds, successHistory } from "../../hand-made.js";
+import { present } from "../../../src/base/assert.ts";
+import type { CauseRow } from "../../../src/base/metrics/causes.ts";
+import { counterfactualsOf, type Suspect } from "../../../src/cluster/attribution/counterfactuals.ts";
+import { RunBlame } from "../../../src/cluster/attribution/run-blame.ts";
+import type { ActorModel } from "../../../src/cluster/model/manual-actions.ts";
+import type { PairedRuns, UserRecord } from "../../../src/cluster/paired-runs.ts";
+import { differingRecoveries, recoveryOf, slowestOf } from "../../../src/cluster/results/recovery-time.ts";
+import type { Simulated } from "../../../src/cluster/simulate.ts";
+import { causeRow, failureModel, modelWith, SERVICE, seconds, successHistory } from "../../hand-made.ts";
 
 /** Reads steps such as `100=0.5:crash:a 130=1`: the second, the success rate, the cause and its traced failure. */
 function recordOf(text: string): UserRecord {

@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import { recoveryTable } from "../../../src/assessment/judgement/recovery-table.js";
-import { present } from "../../../src/base/assert.js";
-import { outageStartUs } from "../../../src/base/metrics/replication.js";
-import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { resultViolations } from "../../../src/cluster/invariants/result-invariants.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { diagnose } from "../../../src/outages/diagnosis/diagnose.js";
-import { trialFactsOf } from "../../../src/outages/trial-facts.js";
-import { summaryOfRun } from "../fuzz/combinations/properties.js";
-import { compiledOf } from "../scenarios.js";
+import { recoveryTable } from "../../../src/assessment/judgement/recovery-table.ts";
+import { present } from "../../../src/base/assert.ts";
+import { outageStartUs } from "../../../src/base/metrics/replication.ts";
+import { MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import { resultViolations } from "../../../src/cluster/invariants/result-invariants.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { diagnose } from "../../../src/outages/diagnosis/diagnose.ts";
+import { trialFactsOf } from "../../../src/outages/trial-facts.ts";
+import { summaryOfRun } from "../fuzz/combinations/properties.ts";
+import { compiledOf } from "../scenarios.ts";
 
 const LINK = { name: "link", kind: "linkDown", scope: { between: ["cloud", "edge"] }, at: "2m", for: "10m" };
 const IDLE_NODE = { name: "idle", kind: "power", scope: { node: "cloud-w-1" }, at: "2m" };

@@ -1,6 +1,6 @@
 /** Tests the Cluster Autoscaler's scale-up and scale-down in a complete cluster. */
 import { describe, expect, it } from "vitest";
-import { clusterOf, compiledOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.ts";
 
 const MINUTE = 60e6;
 

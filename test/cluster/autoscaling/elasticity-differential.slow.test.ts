@@ -3,15 +3,15 @@
  * speed. They must give the same results as reference implementations that recompute everything each time.
  */
 import { describe, expect, it, vi } from "vitest";
-import type { Replication } from "../../../src/base/metrics/replication.js";
-import type { ScenarioModel } from "../../../src/cluster/model/model.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { compiledOf } from "../scenarios.js";
+import type { Replication } from "../../../src/base/metrics/replication.ts";
+import type { ScenarioModel } from "../../../src/cluster/model/model.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { compiledOf } from "../scenarios.ts";
 
 // Sharing results between similar queues is an approximation, which calls-reference.slow.test.ts bounds. Without it,
 // all other reuse must be exact.
-vi.mock("../../../src/cluster/load/rules/queue-outcome.js", async (importOriginal) => ({
+vi.mock("../../../src/cluster/load/rules/queue-outcome.ts", async (importOriginal) => ({
   ...(await importOriginal<object>()),
   isSimilarState: () => false,
 }));

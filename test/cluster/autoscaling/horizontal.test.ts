@@ -1,15 +1,15 @@
 /** Property tests of the invariants that must hold after every sync of a HorizontalPodAutoscaler. */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { horizontalPass } from "../../../src/cluster/autoscaling/rules/horizontal/pass.js";
+import { horizontalPass } from "../../../src/cluster/autoscaling/rules/horizontal/pass.ts";
 import {
   EMPTY_HORIZONTAL_MEMORY,
   type HorizontalMemory,
   type HorizontalStatus,
   NO_STATUS,
   type PodMetric,
-} from "../../../src/cluster/autoscaling/rules/horizontal/types.js";
-import type { HorizontalPodAutoscalerSpec } from "../../../src/kube/api/autoscaling.js";
+} from "../../../src/cluster/autoscaling/rules/horizontal/types.ts";
+import type { HorizontalPodAutoscalerSpec } from "../../../src/kube/api/autoscaling.ts";
 
 const SECOND = 1e6;
 const FLAGS = {

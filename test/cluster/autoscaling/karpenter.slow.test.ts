@@ -1,9 +1,9 @@
 /** Tests Karpenter's provisioning and consolidation in a complete cluster. */
 import { describe, expect, it } from "vitest";
-import { formatProblem } from "../../../src/kube/read/problems.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { memorySource } from "../../kube/helpers.js";
-import { clusterOf, compiledOf } from "../scenarios.js";
+import { formatProblem } from "../../../src/kube/read/problems.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import { memorySource } from "../../kube/helpers.ts";
+import { clusterOf, compiledOf } from "../scenarios.ts";
 
 const MINUTE = 60e6;
 

@@ -1,11 +1,11 @@
 /** Tests node groups that span several zones, with a pod that needs a new node in zone c. */
 
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { MINUTE } from "../../../src/base/units/time.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { scenarioOf, started, workload } from "../load/growth-scenarios.js";
-import { compiledOf } from "../scenarios.js";
+import { present } from "../../../src/base/assert.ts";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { scenarioOf, started, workload } from "../load/growth-scenarios.ts";
+import { compiledOf } from "../scenarios.ts";
 
 const allocatable = { cpu: "4", memory: "4Gi" };
 const ZONES = ["a", "b", "c"];

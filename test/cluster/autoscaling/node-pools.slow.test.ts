@@ -1,10 +1,10 @@
 /** Tests NodePools and named node groups without listed pools, and how Karpenter replaces expired and drifted nodes. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { mappingAt } from "../../../src/base/units/plain-data.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { compiledOf } from "../scenarios.js";
-import { zonalVolume } from "./volumes.js";
+import { present } from "../../../src/base/assert.ts";
+import { mappingAt } from "../../../src/base/units/plain-data.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { compiledOf } from "../scenarios.ts";
+import { zonalVolume } from "./volumes.ts";
 
 type Mapping = Record<string, unknown>;
 

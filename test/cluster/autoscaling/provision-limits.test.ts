@@ -1,8 +1,8 @@
 /** Tests the Cluster Autoscaler's time limit for a new node, and its back-off. */
 import { describe, expect, it } from "vitest";
-import { MINUTE } from "../../../src/base/units/time.js";
-import { scenarioOf, started, workload } from "../load/growth-scenarios.js";
-import { compiledOf } from "../scenarios.js";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import { scenarioOf, started, workload } from "../load/growth-scenarios.ts";
+import { compiledOf } from "../scenarios.ts";
 
 function outOfStock(nodes: Record<string, unknown>): string {
   const pool = { name: "w", count: 1, max: 2, stock: 1, allocatable: { cpu: "4", memory: "4Gi" } };

@@ -4,20 +4,20 @@
  * result. It runs long enough for the timers of pods and nodes to expire.
  */
 import { describe, expect, it } from "vitest";
-import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { NodeSimulations } from "../../../src/cluster/autoscaling/node-simulation.js";
-import { repeatsUntilUs } from "../../../src/cluster/autoscaling/rules/cluster-autoscaler/repetition.js";
+import { MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import { NodeSimulations } from "../../../src/cluster/autoscaling/node-simulation.ts";
+import { repeatsUntilUs } from "../../../src/cluster/autoscaling/rules/cluster-autoscaler/repetition.ts";
 import {
   EMPTY_SCALE_DOWN_MEMORY,
   type GroupNode,
   SCALE_DOWN_DEFAULTS,
   type ScaleDown,
   scaleDown,
-} from "../../../src/cluster/autoscaling/rules/cluster-autoscaler/scale-down.js";
-import type { PodFacts } from "../../../src/cluster/autoscaling/rules/cluster-autoscaler/types.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import type { PodInfo } from "../../../src/policies/framework/pod-info.js";
-import { clusterOf, compiledOf } from "../scenarios.js";
+} from "../../../src/cluster/autoscaling/rules/cluster-autoscaler/scale-down.ts";
+import type { PodFacts } from "../../../src/cluster/autoscaling/rules/cluster-autoscaler/types.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import type { PodInfo } from "../../../src/policies/framework/pod-info.ts";
+import { clusterOf, compiledOf } from "../scenarios.ts";
 
 const deployment = (namespace: string, replicas: number, cpu: string) => `
       - apiVersion: apps/v1

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { sortLikeGo } from "../../../src/cluster/autoscaling/rules/karpenter/unstable-sort.js";
+import { sortLikeGo } from "../../../src/cluster/autoscaling/rules/karpenter/unstable-sort.ts";
 
 it("sorts lists of every length, and keeps the order of equal items in short ones", () => {
   for (let length = 0; length < 200; length++) {

@@ -3,7 +3,7 @@
  * the history is short.
  */
 import { describe, expect, it } from "vitest";
-import { UsageHistory } from "../../../src/cluster/autoscaling/rules/vertical/recommendation.js";
+import { UsageHistory } from "../../../src/cluster/autoscaling/rules/vertical/recommendation.ts";
 
 const MINUTE = 60e6;
 const GI = 2 ** 30;

@@ -1,8 +1,8 @@
 /** Tests that failed requests are explained by the cluster in which they fail. */
 import { describe, expect, it } from "vitest";
-import { rankCauses } from "../../../src/report/causes.js";
-import { nodePool, workloadOf } from "../../small-scenario.js";
-import { CITY, MAIN, problemsOf, runOf, STANDBY, serviceOf, WEB, WORKLOAD } from "./support.js";
+import { rankCauses } from "../../../src/report/causes.ts";
+import { nodePool, workloadOf } from "../../small-scenario.ts";
+import { CITY, MAIN, problemsOf, runOf, STANDBY, serviceOf, WEB, WORKLOAD } from "./support.ts";
 
 const LOSE_MAIN = { kind: "power", scope: { cluster: "main" }, at: "2m" };
 const EVERYWHERE = [{ service: "web", from: { main: "100/s", dr: "100/s" } }];

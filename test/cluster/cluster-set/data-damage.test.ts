@@ -1,6 +1,6 @@
 /** Tests damaged data in two clusters. It is noticed at 180 s, a restore takes 60 s, and a promotion 5 s. */
 import { expect, it } from "vitest";
-import { type DataCase, DB, GLOBAL, outcomeOf, step } from "./data-support.js";
+import { type DataCase, DB, GLOBAL, outcomeOf, step } from "./data-support.ts";
 
 function damaged(more: DataCase) {
   return outcomeOf({

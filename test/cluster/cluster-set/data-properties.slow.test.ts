@@ -1,8 +1,8 @@
 /** Seeded properties of an application in two clusters. The users stay in the standby cluster, and every request writes. */
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { type DataCase, DB, MAIN_LOST, outcomeOf, PLAIN, RAFT, step, TIMERS } from "./data-support.js";
-import { MAIN, STANDBY } from "./support.js";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { type DataCase, DB, MAIN_LOST, outcomeOf, PLAIN, RAFT, step, TIMERS } from "./data-support.ts";
+import { MAIN, STANDBY } from "./support.ts";
 
 /** `npm run nightly` raises the number. */
 const SEEDS = Array.from({ length: Number(process.env.SEATRIAL_CASES ?? 2) }, (_, index) => index + 1);

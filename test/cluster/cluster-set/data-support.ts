@@ -1,9 +1,9 @@
 /** A web tier and its database in two clusters, with timers that make the answers easy to work out by hand. */
-import { present } from "../../../src/base/assert.js";
-import type { Replication } from "../../../src/base/metrics/replication.js";
-import { SECOND } from "../../../src/base/units/time.js";
-import { nodePool, workloadOf } from "../../small-scenario.js";
-import { metricOf, serviceOf, unpairedRunOf, WEB } from "./support.js";
+import { present } from "../../../src/base/assert.ts";
+import type { Replication } from "../../../src/base/metrics/replication.ts";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { nodePool, workloadOf } from "../../small-scenario.ts";
+import { metricOf, serviceOf, unpairedRunOf, WEB } from "./support.ts";
 
 export const DB = "statefulset/default/db";
 

@@ -1,8 +1,8 @@
 /** Applications and stores that run in several clusters. */
 import { describe, expect, it } from "vitest";
-import { unconditional } from "../../../src/base/assumption.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { workloadOf } from "../../small-scenario.js";
+import { unconditional } from "../../../src/base/assumption.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import { workloadOf } from "../../small-scenario.ts";
 import {
   type DataCase,
   DB,
@@ -19,8 +19,8 @@ import {
   step,
   storeOf,
   TIMERS,
-} from "./data-support.js";
-import { CITY, MAIN, problemsOf, REMOTE, runOf, STANDBY, serviceOf, twoClusters, WEB } from "./support.js";
+} from "./data-support.ts";
+import { CITY, MAIN, problemsOf, REMOTE, runOf, STANDBY, serviceOf, twoClusters, WEB } from "./support.ts";
 
 const PROMOTE = step("promoteReplica", "dr");
 const BROKER = "statefulset/default/broker";

@@ -1,11 +1,11 @@
 /** Tests how users reach several clusters. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import type { Replication } from "../../../src/base/metrics/replication.js";
-import { SECOND } from "../../../src/base/units/time.js";
-import { runModel } from "../../../src/cluster/simulate.js";
-import { workloadOf } from "../../small-scenario.js";
-import { compiledOf } from "../scenarios.js";
+import { present } from "../../../src/base/assert.ts";
+import type { Replication } from "../../../src/base/metrics/replication.ts";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { runModel } from "../../../src/cluster/simulate.ts";
+import { workloadOf } from "../../small-scenario.ts";
+import { compiledOf } from "../scenarios.ts";
 import {
   CITY,
   MAIN,
@@ -16,7 +16,7 @@ import {
   unpairedRunOf,
   WEB,
   WORKLOAD,
-} from "./support.js";
+} from "./support.ts";
 
 const DNS = { name: "gslb", kind: "dns", ttl: "60s", check: { every: "10s", failures: 3 } };
 const DEEP_DNS = { ...DNS, check: { ...DNS.check, service: "web" }, prefer: ["main"] };

@@ -1,12 +1,12 @@
 /** Tests that the users who move to a cluster load its pods, and that its own autoscalers react. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import type { Replication } from "../../../src/base/metrics/replication.js";
-import { MINUTE } from "../../../src/base/units/time.js";
-import { rankCauses } from "../../../src/report/causes.js";
-import { scalingSentence } from "../../../src/report/summary/outage-course.js";
-import { nodePool, workloadOf } from "../../small-scenario.js";
-import { CITY, MAIN, runOf, STANDBY, serviceOf, unpairedRunOf, WEB } from "./support.js";
+import { present } from "../../../src/base/assert.ts";
+import type { Replication } from "../../../src/base/metrics/replication.ts";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import { rankCauses } from "../../../src/report/causes.ts";
+import { scalingSentence } from "../../../src/report/summary/outage-course.ts";
+import { nodePool, workloadOf } from "../../small-scenario.ts";
+import { CITY, MAIN, runOf, STANDBY, serviceOf, unpairedRunOf, WEB } from "./support.ts";
 
 /** A pod answers 100 requests a second, and the users send 300. */
 const CONTAINER = { name: "web", image: "web", resources: { requests: { cpu: "1" }, limits: { cpu: "1" } } };

@@ -1,9 +1,9 @@
 /** Seeded properties of several clusters in one run. */
 import { describe, expect, it } from "vitest";
-import type { Replication } from "../../../src/base/metrics/replication.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { workloadOf } from "../../small-scenario.js";
-import { CITY, MAIN, REMOTE, runOf, STANDBY, serviceOf, unpairedRunOf, WEB } from "./support.js";
+import type { Replication } from "../../../src/base/metrics/replication.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { workloadOf } from "../../small-scenario.ts";
+import { CITY, MAIN, REMOTE, runOf, STANDBY, serviceOf, unpairedRunOf, WEB } from "./support.ts";
 
 /** `npm run nightly` raises the number. */
 const SEEDS = Array.from({ length: Number(process.env.SEATRIAL_CASES ?? 1) }, (_, index) => index + 1);

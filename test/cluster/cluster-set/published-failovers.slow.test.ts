@@ -3,9 +3,9 @@
  * events and the outcome.
  */
 import { describe, expect, it } from "vitest";
-import { workloadOf } from "../../small-scenario.js";
-import { GLOBAL, LINK_CUT, OBJECTS, outcomeOf, PATRONI, step, storeOf } from "./data-support.js";
-import { MAIN, STANDBY, serviceOf, WEB } from "./support.js";
+import { workloadOf } from "../../small-scenario.ts";
+import { GLOBAL, LINK_CUT, OBJECTS, outcomeOf, PATRONI, step, storeOf } from "./data-support.ts";
+import { MAIN, STANDBY, serviceOf, WEB } from "./support.ts";
 
 const SERVICE = "service/default/web";
 

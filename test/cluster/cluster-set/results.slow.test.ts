@@ -1,14 +1,14 @@
 /** What `run` and `compare` say about several clusters. Each node has 4 cores, and each pod of web requests one. */
 
 import { afterAll, describe, expect, it } from "vitest";
-import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { pricePerHour } from "../../../src/cluster/model/prices.js";
-import { Workspace } from "../../app/cli/harness.js";
-import { outcomesOf } from "../../outages/trial-support.js";
-import { sentenceWith } from "../../printed-text.js";
-import { nodePool, workloadOf } from "../../small-scenario.js";
-import { compiledOf } from "../scenarios.js";
-import { DB, MAIN_LOST, PLAIN, specOf, step } from "./data-support.js";
+import { MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import { pricePerHour } from "../../../src/cluster/model/prices.ts";
+import { Workspace } from "../../app/cli/harness.ts";
+import { outcomesOf } from "../../outages/trial-support.ts";
+import { sentenceWith } from "../../printed-text.ts";
+import { nodePool, workloadOf } from "../../small-scenario.ts";
+import { compiledOf } from "../scenarios.ts";
+import { DB, MAIN_LOST, PLAIN, specOf, step } from "./data-support.ts";
 import {
   MAIN,
   metricOf,
@@ -19,7 +19,7 @@ import {
   twoClusters,
   WEB,
   WORKLOAD,
-} from "./support.js";
+} from "./support.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

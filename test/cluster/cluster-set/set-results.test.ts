@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { Replication } from "../../../src/base/metrics/replication.js";
-import { withClusterResults } from "../../../src/cluster/cluster-set/set-results.js";
+import type { Replication } from "../../../src/base/metrics/replication.ts";
+import { withClusterResults } from "../../../src/cluster/cluster-set/set-results.ts";
 import {
   conditionRow,
   failureRow,
@@ -10,7 +10,7 @@ import {
   seconds,
   valuesOf,
   WEB,
-} from "../../hand-made.js";
+} from "../../hand-made.ts";
 
 function joined(set: Partly<Replication>, east: Partly<Replication>, west: Partly<Replication>): Replication {
   const empty = {

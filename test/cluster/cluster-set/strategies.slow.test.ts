@@ -1,11 +1,11 @@
 /** Derives the RTO and RPO of the shipped recovery strategies from their timers. All times are in seconds. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { SECOND } from "../../../src/base/units/time.js";
-import { runModel, simulate, tablesOf } from "../../../src/cluster/simulate.js";
-import { fileSource } from "../../../src/kube/read/files.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { metricOf } from "./support.js";
+import { present } from "../../../src/base/assert.ts";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { runModel, simulate, tablesOf } from "../../../src/cluster/simulate.ts";
+import { fileSource } from "../../../src/kube/read/files.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import { metricOf } from "./support.ts";
 
 /** `npm run nightly` raises the number. */
 const REPLICATIONS = Number(process.env.SEATRIAL_CASES ?? 1);

@@ -1,12 +1,12 @@
 /** A small scenario with two clusters, whose answers can be worked out by hand. */
-import { present } from "../../../src/base/assert.js";
-import type { Replication } from "../../../src/base/metrics/replication.js";
-import type { RunOptions } from "../../../src/cluster/model/model.js";
-import { runModel, simulate, tablesOf } from "../../../src/cluster/simulate.js";
-import { formatProblem } from "../../../src/kube/read/problems.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { nodePool, workloadOf } from "../../small-scenario.js";
-import { compiledOf } from "../scenarios.js";
+import { present } from "../../../src/base/assert.ts";
+import type { Replication } from "../../../src/base/metrics/replication.ts";
+import type { RunOptions } from "../../../src/cluster/model/model.ts";
+import { runModel, simulate, tablesOf } from "../../../src/cluster/simulate.ts";
+import { formatProblem } from "../../../src/kube/read/problems.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import { nodePool, workloadOf } from "../../small-scenario.ts";
+import { compiledOf } from "../scenarios.ts";
 
 export const WEB = "deployment/default/web";
 export const CITY = {

@@ -1,12 +1,12 @@
 /** Tests the choices that arise only when the users have more than one other cluster to go to. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { SECOND } from "../../../src/base/units/time.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { nodePool } from "../../small-scenario.js";
-import { summaryOfRun } from "../fuzz/combinations/properties.js";
-import { compiledOf } from "../scenarios.js";
-import { CITY, MAIN, problemsOf, REMOTE, runOf, STANDBY, twoClusters, WEB, WORKLOAD } from "./support.js";
+import { present } from "../../../src/base/assert.ts";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { nodePool } from "../../small-scenario.ts";
+import { summaryOfRun } from "../fuzz/combinations/properties.ts";
+import { compiledOf } from "../scenarios.ts";
+import { CITY, MAIN, problemsOf, REMOTE, runOf, STANDBY, twoClusters, WEB, WORKLOAD } from "./support.ts";
 
 /** Cluster `near` comes last in the file, although it is nearer to the city than `dr`. */
 const THREE = {

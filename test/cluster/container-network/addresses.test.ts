@@ -1,10 +1,10 @@
 /** Tests which address ranges in a scenario are rejected, accepted with a warning, or accepted. */
 import { describe, expect, it } from "vitest";
-import { addressUse } from "../../../src/cluster/container-network/rules/addresses/needs.js";
-import { capacityOf } from "../../../src/cluster/container-network/rules/addresses/plan.js";
-import { readRange } from "../../../src/cluster/container-network/rules/addresses/range.js";
-import { Problems } from "../../../src/kube/read/problems.js";
-import { type AddressesInput, compileAddresses } from "../../../src/scenario/addresses.js";
+import { addressUse } from "../../../src/cluster/container-network/rules/addresses/needs.ts";
+import { capacityOf } from "../../../src/cluster/container-network/rules/addresses/plan.ts";
+import { readRange } from "../../../src/cluster/container-network/rules/addresses/range.ts";
+import { Problems } from "../../../src/kube/read/problems.ts";
+import { type AddressesInput, compileAddresses } from "../../../src/scenario/addresses.ts";
 
 function compilePlan(written: AddressesInput) {
   const problems = new Problems();

@@ -3,15 +3,15 @@
  * addresses.
  */
 import { describe, expect, it } from "vitest";
-import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { addressingOf } from "../../../src/cluster/container-network/rules/cni/addresses.js";
-import { CONTAINER_NETWORKS } from "../../../src/cluster/container-network/rules/cni/registry.js";
-import type { ContainerNetwork } from "../../../src/cluster/container-network/rules/cni/types.js";
-import { Proxies } from "../../../src/cluster/traffic/proxies.js";
-import { Traffic } from "../../../src/cluster/traffic/traffic.js";
-import { Problems } from "../../../src/kube/read/problems.js";
-import { compileAddresses } from "../../../src/scenario/addresses.js";
-import { deployment, Harness, service } from "../workload-harness.js";
+import { MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import { addressingOf } from "../../../src/cluster/container-network/rules/cni/addresses.ts";
+import { CONTAINER_NETWORKS } from "../../../src/cluster/container-network/rules/cni/registry.ts";
+import type { ContainerNetwork } from "../../../src/cluster/container-network/rules/cni/types.ts";
+import { Proxies } from "../../../src/cluster/traffic/proxies.ts";
+import { Traffic } from "../../../src/cluster/traffic/traffic.ts";
+import { Problems } from "../../../src/kube/read/problems.ts";
+import { compileAddresses } from "../../../src/scenario/addresses.ts";
+import { deployment, Harness, service } from "../workload-harness.ts";
 
 /** Creates a cluster with pods in all three centres, and users only in the centre named production. */
 function setUp(network: ContainerNetwork, seed: string) {

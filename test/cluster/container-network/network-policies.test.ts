@@ -1,8 +1,8 @@
 /** Tests how the NetworkPolicies in manifests affect the flows that a scenario declares. */
 import { describe, expect, it } from "vitest";
-import { formatProblem } from "../../../src/kube/read/problems.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { memory, SMALL_SCENARIO, WEB_MANIFEST } from "../../scenario/support.js";
+import { formatProblem } from "../../../src/kube/read/problems.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import { memory, SMALL_SCENARIO, WEB_MANIFEST } from "../../scenario/support.ts";
 
 const BACK = WEB_MANIFEST.replaceAll("web", "back");
 const DNS = WEB_MANIFEST.replaceAll("name: web", "name: kube-dns\n  namespace: kube-system")

@@ -4,14 +4,14 @@
  */
 
 import { describe, expect, it, vi } from "vitest";
-import { MINUTE } from "../../../src/base/units/time.js";
-import type { Cluster } from "../../../src/cluster/cluster.js";
-import { PRINCIPLES, type Principle } from "../../../src/cluster/container-network/rules/principles.js";
-import { principleExceptions } from "../../../src/cluster/traffic/rules/principle-exceptions.js";
-import type { Container, ContainerPort } from "../../../src/kube/api/containers.js";
-import type { Deployment } from "../../../src/kube/api/workloads.js";
-import { clusterOf, threeCentresScenario } from "../scenarios.js";
-import { deployment, podTemplate } from "../workload-harness.js";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import type { Cluster } from "../../../src/cluster/cluster.ts";
+import { PRINCIPLES, type Principle } from "../../../src/cluster/container-network/rules/principles.ts";
+import { principleExceptions } from "../../../src/cluster/traffic/rules/principle-exceptions.ts";
+import type { Container, ContainerPort } from "../../../src/kube/api/containers.ts";
+import type { Deployment } from "../../../src/kube/api/workloads.ts";
+import { clusterOf, threeCentresScenario } from "../scenarios.ts";
+import { deployment, podTemplate } from "../workload-harness.ts";
 
 /**
  * Runs six pods on three nodes with an injected bug. At 70 s their sandboxes crash, and the pods get new IP

@@ -1,15 +1,15 @@
 /** Compares the incremental pod counts of each disruption budget with a scan of all pods. */
 import { expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import { isTerminating } from "../../../src/cluster/controllers/pods.js";
-import type { PodRecord } from "../../../src/cluster/store/records.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import type { LabelSelector } from "../../../src/kube/api/metadata.js";
-import type { KubernetesObject } from "../../../src/kube/api/objects.js";
-import { compileLabelSelector } from "../../../src/kube/api/selectors.js";
-import { app, company } from "../../outages/company.js";
-import { unstartedCluster } from "../scenarios.js";
-import { deployment, Harness, metadata, statefulSet } from "../workload-harness.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { isTerminating } from "../../../src/cluster/controllers/pods.ts";
+import type { PodRecord } from "../../../src/cluster/store/records.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import type { LabelSelector } from "../../../src/kube/api/metadata.ts";
+import type { KubernetesObject } from "../../../src/kube/api/objects.ts";
+import { compileLabelSelector } from "../../../src/kube/api/selectors.ts";
+import { app, company } from "../../outages/company.ts";
+import { unstartedCluster } from "../scenarios.ts";
+import { deployment, Harness, metadata, statefulSet } from "../workload-harness.ts";
 
 const SELECTORS: readonly (LabelSelector | undefined)[] = [
   { matchLabels: { app: "web" }, matchExpressions: [] },

@@ -1,6 +1,6 @@
 /** Tests when CronJobs start their Jobs, and how they handle overlapping runs. */
 import { describe, expect, it } from "vitest";
-import { clusterOf, compiledOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.ts";
 
 const MINUTE = 60e6;
 

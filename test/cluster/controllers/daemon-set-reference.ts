@@ -3,18 +3,18 @@
  * upstream does.
  */
 
-import type { Micros } from "../../../src/base/units/time.js";
+import type { Micros } from "../../../src/base/units/time.ts";
 import {
   maySurge,
   pairOn,
   surplusOfSurge,
   type UpdateStep,
-} from "../../../src/cluster/controllers/daemon-set-update.js";
-import { isAvailable, isTerminating } from "../../../src/cluster/controllers/pods.js";
-import type { DaemonSetRecord, PodRecord } from "../../../src/cluster/store/records.js";
-import { resolveIntOrPercent } from "../../../src/kube/api/int-or-percent.js";
-import { isTerminal } from "../../../src/kube/api/pods.js";
-import type { DaemonEligibility } from "../../../src/kube/rules/daemon-pods.js";
+} from "../../../src/cluster/controllers/daemon-set-update.ts";
+import { isAvailable, isTerminating } from "../../../src/cluster/controllers/pods.ts";
+import type { DaemonSetRecord, PodRecord } from "../../../src/cluster/store/records.ts";
+import { resolveIntOrPercent } from "../../../src/kube/api/int-or-percent.ts";
+import { isTerminal } from "../../../src/kube/api/pods.ts";
+import type { DaemonEligibility } from "../../../src/kube/rules/daemon-pods.ts";
 
 /** A DaemonSet's pods by node id. The nodes are ordered by the creation of their oldest pod. */
 type PodsByNode = ReadonlyMap<number, readonly PodRecord[]>;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import type { Taint } from "../../../src/kube/api/tolerations.js";
-import { daemonSet, Harness, podTemplate } from "../workload-harness.js";
+import { MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import type { Taint } from "../../../src/kube/api/tolerations.ts";
+import { daemonSet, Harness, podTemplate } from "../workload-harness.ts";
 
 const taint = (key: string, effect: Taint["effect"]): Taint => ({ key, value: "", effect });
 const UNREACHABLE = "node.kubernetes.io/unreachable";

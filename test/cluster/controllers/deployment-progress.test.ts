@@ -3,9 +3,9 @@
  * undoes the rollout.
  */
 import { describe, expect, it } from "vitest";
-import { MINUTE } from "../../../src/base/units/time.js";
-import { progressAfter, type RolloutCounts } from "../../../src/cluster/controllers/deployment-progress.js";
-import { clusterOf, compiledOf } from "../scenarios.js";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import { progressAfter, type RolloutCounts } from "../../../src/cluster/controllers/deployment-progress.ts";
+import { clusterOf, compiledOf } from "../scenarios.ts";
 
 const counts = (updated: number, replicas: number, ready = replicas, available = ready): RolloutCounts => {
   return { updated, replicas, ready, available };

@@ -1,11 +1,11 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { MILLISECOND, MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { scaledSizes, shrinkOld } from "../../../src/cluster/controllers/deployment-sizes.js";
-import { isActive } from "../../../src/cluster/controllers/pods.js";
-import type { DeploymentRecord, ReplicaSetRecord } from "../../../src/cluster/store/records.js";
-import type { IntOrPercent } from "../../../src/kube/api/int-or-percent.js";
-import { deployment, Harness, metadata, podTemplate, replicaSet } from "../workload-harness.js";
+import { MILLISECOND, MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import { scaledSizes, shrinkOld } from "../../../src/cluster/controllers/deployment-sizes.ts";
+import { isActive } from "../../../src/cluster/controllers/pods.ts";
+import type { DeploymentRecord, ReplicaSetRecord } from "../../../src/cluster/store/records.ts";
+import type { IntOrPercent } from "../../../src/kube/api/int-or-percent.ts";
+import { deployment, Harness, metadata, podTemplate, replicaSet } from "../workload-harness.ts";
 
 function record(change: Partial<DeploymentRecord>): DeploymentRecord {
   return {

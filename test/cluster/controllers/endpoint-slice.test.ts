@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
-import { disruptionBudgets } from "../../../src/cluster/controllers/pod-disruption-budget.js";
-import type { KubernetesObject } from "../../../src/kube/api/objects.js";
-import { deployment, Harness, metadata, service, statefulSet } from "../workload-harness.js";
+import { MILLISECOND, SECOND } from "../../../src/base/units/time.ts";
+import { disruptionBudgets } from "../../../src/cluster/controllers/pod-disruption-budget.ts";
+import type { KubernetesObject } from "../../../src/kube/api/objects.ts";
+import { deployment, Harness, metadata, service, statefulSet } from "../workload-harness.ts";
 
 const OBJECTS = [service("web"), deployment("web", 3), deployment("other", 2)];
 

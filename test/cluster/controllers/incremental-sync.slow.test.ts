@@ -3,20 +3,20 @@
  * all pods.
  */
 import { describe, expect, it } from "vitest";
-import type { Micros } from "../../../src/base/units/time.js";
-import { DaemonSetNodes } from "../../../src/cluster/controllers/daemon-set-nodes.js";
-import { JobPods } from "../../../src/cluster/controllers/job-pods.js";
-import { PodSlots } from "../../../src/cluster/controllers/pod-slots.js";
-import { isActive, isAvailable, isTerminating } from "../../../src/cluster/controllers/pods.js";
-import { ReplicaCounts } from "../../../src/cluster/controllers/replica-counts.js";
-import { StatefulSetOrdinals } from "../../../src/cluster/controllers/stateful-set-ordinals.js";
-import type { DaemonSetRecord, PodRecord, StatefulSetRecord } from "../../../src/cluster/store/records.js";
-import { isTerminal } from "../../../src/kube/api/pods.js";
-import type { DaemonEligibility } from "../../../src/kube/rules/daemon-pods.js";
-import { daemonSet, job, replicaSet, statefulSet } from "../workload-harness.js";
-import { referenceDaemonSetSync } from "./daemon-set-reference.js";
-import { RandomPods, SLOTS } from "./random-pods.js";
-import { type Action, referenceStatefulSetSync } from "./stateful-set-reference.js";
+import type { Micros } from "../../../src/base/units/time.ts";
+import { DaemonSetNodes } from "../../../src/cluster/controllers/daemon-set-nodes.ts";
+import { JobPods } from "../../../src/cluster/controllers/job-pods.ts";
+import { PodSlots } from "../../../src/cluster/controllers/pod-slots.ts";
+import { isActive, isAvailable, isTerminating } from "../../../src/cluster/controllers/pods.ts";
+import { ReplicaCounts } from "../../../src/cluster/controllers/replica-counts.ts";
+import { StatefulSetOrdinals } from "../../../src/cluster/controllers/stateful-set-ordinals.ts";
+import type { DaemonSetRecord, PodRecord, StatefulSetRecord } from "../../../src/cluster/store/records.ts";
+import { isTerminal } from "../../../src/kube/api/pods.ts";
+import type { DaemonEligibility } from "../../../src/kube/rules/daemon-pods.ts";
+import { daemonSet, job, replicaSet, statefulSet } from "../workload-harness.ts";
+import { referenceDaemonSetSync } from "./daemon-set-reference.ts";
+import { RandomPods, SLOTS } from "./random-pods.ts";
+import { type Action, referenceStatefulSetSync } from "./stateful-set-reference.ts";
 
 const STEPS = 120;
 const ids = (pods: Iterable<PodRecord>): number[] => Array.from(pods, ({ id }) => id);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { Harness, job, podTemplate } from "../workload-harness.js";
+import { MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import { Harness, job, podTemplate } from "../workload-harness.ts";
 
 const ENDLESS = podTemplate("report", { restartPolicy: "Never" });
 

@@ -1,13 +1,13 @@
 /** Applies random operations that the API allows, including etcd restores, to the pods of one workload. */
 
-import { type Micros, SECOND } from "../../../src/base/units/time.js";
-import { StoreHistory } from "../../../src/cluster/store/history.js";
-import type { PodController, PodRecord } from "../../../src/cluster/store/records.js";
-import type { ClusterStore } from "../../../src/cluster/store/store.js";
-import type { ApiWrite } from "../../../src/cluster/store/writes.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import type { KubernetesObject } from "../../../src/kube/api/objects.js";
-import { Harness, podTemplate } from "../workload-harness.js";
+import { type Micros, SECOND } from "../../../src/base/units/time.ts";
+import { StoreHistory } from "../../../src/cluster/store/history.ts";
+import type { PodController, PodRecord } from "../../../src/cluster/store/records.ts";
+import type { ClusterStore } from "../../../src/cluster/store/store.ts";
+import type { ApiWrite } from "../../../src/cluster/store/writes.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import type { KubernetesObject } from "../../../src/kube/api/objects.ts";
+import { Harness, podTemplate } from "../workload-harness.ts";
 
 /** The number of nodes, which is also the number of pod ordinals that the random operations use. */
 export const SLOTS = 8;

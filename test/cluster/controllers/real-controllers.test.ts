@@ -3,13 +3,13 @@
  * recordings.
  */
 import { describe, expect, it } from "vitest";
-import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
-import { disruptionBudgets, mayEvict } from "../../../src/cluster/controllers/pod-disruption-budget.js";
-import type { PodRecord } from "../../../src/cluster/store/records.js";
-import { manifestOf } from "../../kube/api-server/cases.js";
-import { objectsOf } from "../../kube/helpers.js";
-import { Harness } from "../workload-harness.js";
-import { answerOf, readBudgetCases } from "./real/budgets.js";
+import { MILLISECOND, SECOND } from "../../../src/base/units/time.ts";
+import { disruptionBudgets, mayEvict } from "../../../src/cluster/controllers/pod-disruption-budget.ts";
+import type { PodRecord } from "../../../src/cluster/store/records.ts";
+import { manifestOf } from "../../kube/api-server/cases.ts";
+import { objectsOf } from "../../kube/helpers.ts";
+import { Harness } from "../workload-harness.ts";
+import { answerOf, readBudgetCases } from "./real/budgets.ts";
 import {
   type ControlPlane,
   type PodChange,
@@ -17,7 +17,7 @@ import {
   runStory,
   type Step,
   type Story,
-} from "./real/stories.js";
+} from "./real/stories.ts";
 
 class SimulatedControlPlane implements ControlPlane {
   readonly #harness: Harness;

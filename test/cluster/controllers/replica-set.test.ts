@@ -1,10 +1,10 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { MILLISECOND, MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { jobSurplus, replicaSetSurplus } from "../../../src/cluster/controllers/pod-ranking.js";
-import { isActive } from "../../../src/cluster/controllers/pods.js";
-import type { PodRecord } from "../../../src/cluster/store/records.js";
-import { Harness, podTemplate, replicaSet } from "../workload-harness.js";
+import { MILLISECOND, MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import { jobSurplus, replicaSetSurplus } from "../../../src/cluster/controllers/pod-ranking.ts";
+import { isActive } from "../../../src/cluster/controllers/pods.ts";
+import type { PodRecord } from "../../../src/cluster/store/records.ts";
+import { Harness, podTemplate, replicaSet } from "../workload-harness.ts";
 
 function active(harness: Harness): PodRecord[] {
   return [...harness.store.replicaSet(0).pods].filter(isActive);

@@ -3,9 +3,9 @@
  * batches, the controllers' limit of 20 requests per second, and rollouts of 30 replicas.
  */
 import { describe, expect, it } from "vitest";
-import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
-import { isActive } from "../../../src/cluster/controllers/pods.js";
-import { deployment, Harness, type HarnessOptions } from "../workload-harness.js";
+import { MILLISECOND, SECOND } from "../../../src/base/units/time.ts";
+import { isActive } from "../../../src/cluster/controllers/pods.ts";
+import { deployment, Harness, type HarnessOptions } from "../workload-harness.ts";
 
 // These latencies approximate those of a real control plane, where two consecutive API requests took 10 to 35
 // ms and a controller reacted to a change in 20 to 50 ms.

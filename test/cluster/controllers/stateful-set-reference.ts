@@ -3,12 +3,12 @@
  * upstream does.
  */
 
-import type { Micros } from "../../../src/base/units/time.js";
-import { isAvailable, isTerminating } from "../../../src/cluster/controllers/pods.js";
-import type { Action as SyncAction } from "../../../src/cluster/controllers/stateful-set-ordinals.js";
-import type { PodRecord, StatefulSetRecord } from "../../../src/cluster/store/records.js";
-import { type IntOrPercent, resolveIntOrPercent } from "../../../src/kube/api/int-or-percent.js";
-import { isTerminal } from "../../../src/kube/api/pods.js";
+import type { Micros } from "../../../src/base/units/time.ts";
+import { isAvailable, isTerminating } from "../../../src/cluster/controllers/pods.ts";
+import type { Action as SyncAction } from "../../../src/cluster/controllers/stateful-set-ordinals.ts";
+import type { PodRecord, StatefulSetRecord } from "../../../src/cluster/store/records.ts";
+import { type IntOrPercent, resolveIntOrPercent } from "../../../src/kube/api/int-or-percent.ts";
+import { isTerminal } from "../../../src/kube/api/pods.ts";
 
 /** The reason for a wait is no part of the decision. */
 export type Action = Exclude<SyncAction, { kind: "wait" }> | { readonly kind: "wait" };

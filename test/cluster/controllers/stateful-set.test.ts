@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { MILLISECOND, MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { Harness, statefulSet } from "../workload-harness.js";
+import { MILLISECOND, MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import { Harness, statefulSet } from "../workload-harness.ts";
 
 function alive(harness: Harness) {
   return [...harness.store.statefulSet(0).pods];

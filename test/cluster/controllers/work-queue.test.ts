@@ -1,9 +1,9 @@
 import { describe, expect, it, vi } from "vitest";
-import { MILLISECOND, MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { EventRecorder } from "../../../src/cluster/controllers/event-recorder.js";
-import { Expectations } from "../../../src/cluster/controllers/expectations.js";
-import type { RequestOutcome } from "../../../src/cluster/core.js";
-import { constant, Harness } from "../workload-harness.js";
+import { MILLISECOND, MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import { EventRecorder } from "../../../src/cluster/controllers/event-recorder.ts";
+import { Expectations } from "../../../src/cluster/controllers/expectations.ts";
+import type { RequestOutcome } from "../../../src/cluster/core.ts";
+import { constant, Harness } from "../workload-harness.ts";
 
 type Done = (ok: boolean) => void;
 

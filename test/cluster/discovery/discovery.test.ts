@@ -3,17 +3,17 @@
  * affect discovery.
  */
 import { describe, expect, it } from "vitest";
-import { MINUTE, SECOND } from "../../../src/base/units/time.js";
+import { MINUTE, SECOND } from "../../../src/base/units/time.ts";
 import type {
   CallModel,
   ClusterDnsModel,
   DiscoveryModel,
-} from "../../../src/cluster/discovery/rules/model.js";
-import type { PodRecord } from "../../../src/cluster/store/records.js";
-import { Proxies } from "../../../src/cluster/traffic/proxies.js";
-import { Traffic } from "../../../src/cluster/traffic/traffic.js";
-import type { Service } from "../../../src/kube/api/services.js";
-import { deployment, Harness, service } from "../workload-harness.js";
+} from "../../../src/cluster/discovery/rules/model.ts";
+import type { PodRecord } from "../../../src/cluster/store/records.ts";
+import { Proxies } from "../../../src/cluster/traffic/proxies.ts";
+import { Traffic } from "../../../src/cluster/traffic/traffic.ts";
+import type { Service } from "../../../src/kube/api/services.ts";
+import { deployment, Harness, service } from "../workload-harness.ts";
 
 const DNS: ClusterDnsModel = {
   server: { namespace: "shop", service: "dns" },

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import type { Replication } from "../../../src/base/metrics/replication.js";
-import { adviceFor } from "../../../src/remedies/list/list.js";
-import { type App, app, type Parts, READINESS, run, totalsOf } from "../requests/runs.js";
+import { present } from "../../../src/base/assert.ts";
+import type { Replication } from "../../../src/base/metrics/replication.ts";
+import { adviceFor } from "../../../src/remedies/list/list.ts";
+import { type App, app, type Parts, READINESS, run, totalsOf } from "../requests/runs.ts";
 
 const RATE = 50;
 const LOCAL = "type: LoadBalancer, externalTrafficPolicy: Local";

@@ -2,8 +2,8 @@
 
 import { greatest } from "d3-array";
 import { describe, expect, it } from "vitest";
-import type { Replication } from "../../../src/base/metrics/replication.js";
-import { app, type Parts, run, totalsOf } from "../requests/runs.js";
+import type { Replication } from "../../../src/base/metrics/replication.ts";
+import { app, type Parts, run, totalsOf } from "../requests/runs.ts";
 
 const ZONE = "topology.kubernetes.io/zone";
 const webIn = (centre: string): string[] =>

@@ -1,13 +1,13 @@
 /** Tests DNS names whose health checks request a Service, and their rules for failover and failback. */
 
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { HOUR, MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { rankCauses } from "../../../src/report/causes.js";
-import { expectRefusal } from "../refusal.js";
-import { app, READINESS } from "../requests/runs.js";
-import { clusterOf, compiledOf } from "../scenarios.js";
+import { present } from "../../../src/base/assert.ts";
+import { HOUR, MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { rankCauses } from "../../../src/report/causes.ts";
+import { expectRefusal } from "../refusal.ts";
+import { app, READINESS } from "../requests/runs.ts";
+import { clusterOf, compiledOf } from "../scenarios.ts";
 
 const CENTRES = ["a", "b", "far"];
 const inCentre = (name: string): string => `nodeSelector: { topology.kubernetes.io/zone: ${name} }`;

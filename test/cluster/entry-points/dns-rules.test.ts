@@ -5,8 +5,8 @@ import {
   healthyCheckers,
   isAtRest,
   isHealthy,
-} from "../../../src/cluster/entry-points/rules/checkers.js";
-import { answerFor, weightedAnswer } from "../../../src/cluster/entry-points/rules/dns-answer.js";
+} from "../../../src/cluster/entry-points/rules/checkers.ts";
+import { answerFor, weightedAnswer } from "../../../src/cluster/entry-points/rules/dns-answer.ts";
 
 const FRESH = healthyCheckers({ failures: 3, successes: 2 });
 

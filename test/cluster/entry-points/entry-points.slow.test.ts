@@ -4,17 +4,17 @@
  * of the real programs.
  */
 import { describe, expect, it } from "vitest";
-import { MINUTE, SECOND } from "../../../src/base/units/time.js";
+import { MINUTE, SECOND } from "../../../src/base/units/time.ts";
 import type {
   EntryPointHost,
   EntryPointModel,
   HealthCheck,
-} from "../../../src/cluster/entry-points/rules/model.js";
-import type { PassiveHealth } from "../../../src/cluster/entry-points/rules/passive.js";
-import { Proxies } from "../../../src/cluster/traffic/proxies.js";
-import { Traffic } from "../../../src/cluster/traffic/traffic.js";
-import { run } from "../requests/runs.js";
-import { deployment, Harness, service } from "../workload-harness.js";
+} from "../../../src/cluster/entry-points/rules/model.ts";
+import type { PassiveHealth } from "../../../src/cluster/entry-points/rules/passive.ts";
+import { Proxies } from "../../../src/cluster/traffic/proxies.ts";
+import { Traffic } from "../../../src/cluster/traffic/traffic.ts";
+import { run } from "../requests/runs.ts";
+import { deployment, Harness, service } from "../workload-harness.ts";
 
 const [PRODUCTION, RECOVERY, REMOTE] = [0, 1, 2] as const;
 const HOSTS: readonly EntryPointHost[] = [PRODUCTION, RECOVERY].map((centre) => ({

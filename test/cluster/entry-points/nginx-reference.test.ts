@@ -3,7 +3,7 @@
  * nginx, where every node forwards to every pod and so is ejected for the failure of any pod.
  */
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../../src/engine/random.js";
+import { RandomStreams } from "../../../src/engine/random.ts";
 import {
   freshPeer,
   NGINX_DEFAULTS,
@@ -11,8 +11,8 @@ import {
   pickPeer,
   recordFailure,
   recordResponse,
-} from "../../../tools/validation/entry-points/rules/nginx.js";
-import { app, run, totalsOf } from "../requests/runs.js";
+} from "../../../tools/validation/entry-points/rules/nginx.ts";
+import { app, run, totalsOf } from "../requests/runs.ts";
 
 const SECONDS = 600;
 

@@ -4,14 +4,14 @@
  * time.
  */
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import type { EntryPointModel, HealthCheck } from "../../../src/cluster/entry-points/rules/model.js";
-import type { FailureModel } from "../../../src/cluster/model/failures.js";
-import type { NetworkModel } from "../../../src/cluster/model/network.js";
-import { runModel } from "../../../src/cluster/simulate.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { ROUTED_NETWORKS } from "../fuzz/random-request-path.js";
-import { randomScenario } from "../fuzz/random-scenario.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import type { EntryPointModel, HealthCheck } from "../../../src/cluster/entry-points/rules/model.ts";
+import type { FailureModel } from "../../../src/cluster/model/failures.ts";
+import type { NetworkModel } from "../../../src/cluster/model/network.ts";
+import { runModel } from "../../../src/cluster/simulate.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { ROUTED_NETWORKS } from "../fuzz/random-request-path.ts";
+import { randomScenario } from "../fuzz/random-scenario.ts";
 
 /**
  * For `SEEDS`, the test replaces the fuzzer's entry points (DNS name, virtual IP, load balancer) with a

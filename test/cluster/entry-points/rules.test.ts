@@ -7,13 +7,13 @@ import {
   holdExpiresMs,
   reconnectMs,
   routeRecoveryMs,
-} from "../../../src/cluster/entry-points/rules/bgp.js";
+} from "../../../src/cluster/entry-points/rules/bgp.ts";
 import {
   masterDownMs,
   skewMs,
   staleNeighbourMs,
   stepsDownSilently,
-} from "../../../src/cluster/entry-points/rules/vrrp.js";
+} from "../../../src/cluster/entry-points/rules/vrrp.ts";
 
 describe("keepalived", () => {
   const settings = { advertMs: 1000, version: 3 } as const;

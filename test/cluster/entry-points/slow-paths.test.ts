@@ -1,7 +1,7 @@
 /** Tests that health checks, heartbeats and forwarded requests suffer from a slow or lossy path. */
 import { describe, expect, it } from "vitest";
-import { meanExtraTries } from "../../../src/cluster/entry-points/rules/host-failures.js";
-import { app, run, totalsOf } from "../requests/runs.js";
+import { meanExtraTries } from "../../../src/cluster/entry-points/rules/host-failures.ts";
+import { app, run, totalsOf } from "../requests/runs.ts";
 
 const SPREAD =
   "topologySpreadConstraints: [{ maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: DoNotSchedule, labelSelector: { matchLabels: { app: web } } }]";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { Replication } from "../../../src/base/metrics/replication.js";
-import { type App, app, type Parts, READINESS, run, totalsOf } from "../requests/runs.js";
+import type { Replication } from "../../../src/base/metrics/replication.ts";
+import { type App, app, type Parts, READINESS, run, totalsOf } from "../requests/runs.ts";
 
 const RATE = 50;
 const LOCAL = "type: LoadBalancer, externalTrafficPolicy: Local";

@@ -3,8 +3,8 @@
  * The five etcd members are spread 2+2+1 over three centres.
  */
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import { clusterOf, threeCentresScenario } from "../scenarios.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { clusterOf, threeCentresScenario } from "../scenarios.ts";
 
 const PRODUCTION = 0;
 const LOCAL_DR = 1;

@@ -3,11 +3,11 @@
  * client certificates on every request.
  */
 import { describe, expect, it } from "vitest";
-import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import type { Cluster } from "../../../src/cluster/cluster.js";
-import type { ActorModel } from "../../../src/cluster/model/manual-actions.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { clusterOf, threeCentresScenario } from "../scenarios.js";
+import { MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import type { Cluster } from "../../../src/cluster/cluster.ts";
+import type { ActorModel } from "../../../src/cluster/model/manual-actions.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { clusterOf, threeCentresScenario } from "../scenarios.ts";
 
 const AT = 3 * MINUTE;
 

@@ -3,9 +3,9 @@
  * node controller saw.
  */
 import { describe, expect, it } from "vitest";
-import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { clusterOf, threeCentresScenario } from "../scenarios.js";
+import { MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { clusterOf, threeCentresScenario } from "../scenarios.ts";
 
 /**
  * Skews the clock of node 1 from minute 3 to minute 7. Checks the node every 2 s, and returns the times, in

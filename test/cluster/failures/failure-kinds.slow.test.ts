@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { FAILURE_KIND_NAMES, FAILURE_KINDS } from "../../../src/base/failures/failure-kinds.js";
-import type { FailureParameters } from "../../../src/base/failures/fault-injector.js";
-import type { FailureScope } from "../../../src/base/failures/targets.js";
-import { SECOND } from "../../../src/base/units/time.js";
-import { runModel, tablesOf } from "../../../src/cluster/simulate.js";
-import { incidentSentence } from "../../../src/report/incidents.js";
-import { clusterOf, compiledOf, threeCentres } from "../scenarios.js";
+import { FAILURE_KIND_NAMES, FAILURE_KINDS } from "../../../src/base/failures/failure-kinds.ts";
+import type { FailureParameters } from "../../../src/base/failures/fault-injector.ts";
+import type { FailureScope } from "../../../src/base/failures/targets.ts";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { runModel, tablesOf } from "../../../src/cluster/simulate.ts";
+import { incidentSentence } from "../../../src/report/incidents.ts";
+import { clusterOf, compiledOf, threeCentres } from "../scenarios.ts";
 
 const SCOPES: Readonly<Record<FailureScope, string>> = {
   node: "production-web-0",

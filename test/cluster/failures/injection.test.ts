@@ -1,14 +1,14 @@
 /** Tests what failures ask of the components, which are replaced by fakes that record their calls. */
 import { describe, expect, it } from "vitest";
-import type { FailureTarget } from "../../../src/base/failures/targets.js";
-import type { ClusterCore } from "../../../src/cluster/core.js";
-import { ClusterFaults, type FallibleParts } from "../../../src/cluster/failures/cluster-faults.js";
-import { Failures } from "../../../src/cluster/failures/failures.js";
-import { FaultCounts } from "../../../src/cluster/failures/fault-counts.js";
-import { repairOf } from "../../../src/cluster/failures/node-repairs.js";
-import type { Model } from "../../../src/cluster/model/model.js";
-import type { PodRecord } from "../../../src/cluster/store/records.js";
-import { RandomStreams } from "../../../src/engine/random.js";
+import type { FailureTarget } from "../../../src/base/failures/targets.ts";
+import type { ClusterCore } from "../../../src/cluster/core.ts";
+import { ClusterFaults, type FallibleParts } from "../../../src/cluster/failures/cluster-faults.ts";
+import { Failures } from "../../../src/cluster/failures/failures.ts";
+import { FaultCounts } from "../../../src/cluster/failures/fault-counts.ts";
+import { repairOf } from "../../../src/cluster/failures/node-repairs.ts";
+import type { Model } from "../../../src/cluster/model/model.ts";
+import type { PodRecord } from "../../../src/cluster/store/records.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
 import {
   CONTROL_PLANE,
   constant,
@@ -19,7 +19,7 @@ import {
   podRecord,
   seconds,
   WEB,
-} from "../../hand-made.js";
+} from "../../hand-made.ts";
 
 type Callback = (...args: unknown[]) => unknown;
 

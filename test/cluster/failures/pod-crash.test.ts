@@ -1,9 +1,9 @@
 /** Tests failures inside pods: a container crash, and the loss of the sandbox. */
 import { describe, expect, it } from "vitest";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { formatProblem } from "../../../src/kube/read/problems.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { memory, SMALL_SCENARIO, WEB_MANIFEST } from "../../scenario/support.js";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { formatProblem } from "../../../src/kube/read/problems.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import { memory, SMALL_SCENARIO, WEB_MANIFEST } from "../../scenario/support.ts";
 
 function runCrash(scope: string, manifest = WEB_MANIFEST) {
   const text = SMALL_SCENARIO.replace("kind: power", "kind: crash")

@@ -1,8 +1,8 @@
 /** Tests control plane processes that are paused, terminated or replaced as leader. */
 import { describe, expect, it } from "vitest";
-import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import type { Cluster } from "../../../src/cluster/cluster.js";
-import { clusterOf, threeCentresScenario } from "../scenarios.js";
+import { MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import type { Cluster } from "../../../src/cluster/cluster.ts";
+import { clusterOf, threeCentresScenario } from "../scenarios.ts";
 
 const AT = 3 * MINUTE;
 

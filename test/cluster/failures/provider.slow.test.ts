@@ -1,15 +1,15 @@
 /** Tests what waits while the provider's API is down, and how the results explain it. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { MINUTE } from "../../../src/base/units/time.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { diagnose } from "../../../src/outages/diagnosis/diagnose.js";
-import { diagnoseStates, rootCauseOf } from "../../../src/outages/diagnosis/states.js";
-import { settlingUs } from "../../../src/outages/settling.js";
-import { scenarioOf, started, workload } from "../load/growth-scenarios.js";
-import { app, READINESS, run, totalsOf } from "../requests/runs.js";
-import { compiledOf } from "../scenarios.js";
+import { present } from "../../../src/base/assert.ts";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { diagnose } from "../../../src/outages/diagnosis/diagnose.ts";
+import { diagnoseStates, rootCauseOf } from "../../../src/outages/diagnosis/states.ts";
+import { settlingUs } from "../../../src/outages/settling.ts";
+import { scenarioOf, started, workload } from "../load/growth-scenarios.ts";
+import { app, READINESS, run, totalsOf } from "../requests/runs.ts";
+import { compiledOf } from "../scenarios.ts";
 
 type Mapping = Record<string, unknown>;
 

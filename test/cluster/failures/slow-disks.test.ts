@@ -1,7 +1,7 @@
 /** Tests etcd members whose disk syncs are slow. */
 import { describe, expect, it } from "vitest";
-import { MINUTE } from "../../../src/base/units/time.js";
-import { clusterOf, compiledOf } from "../scenarios.js";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import { clusterOf, compiledOf } from "../scenarios.ts";
 
 function cluster(failures: string) {
   const compiled = compiledOf(`

@@ -1,7 +1,7 @@
 /** Tests degraded links, and their effect on the API, etcd and user requests. */
 import { describe, expect, it } from "vitest";
-import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { clusterOf, compiledOf } from "../scenarios.js";
+import { MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import { clusterOf, compiledOf } from "../scenarios.ts";
 
 function cluster(failures: string) {
   const compiled = compiledOf(`

@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import { scopeText } from "../../../src/base/failures/target-names.js";
-import type { FailureTarget } from "../../../src/base/failures/targets.js";
+import { scopeText } from "../../../src/base/failures/target-names.ts";
+import type { FailureTarget } from "../../../src/base/failures/targets.ts";
 import {
   controlCentresOf,
   nameOf,
   nodesOf,
   processesIn,
   resolveTargets,
-} from "../../../src/cluster/failures/failure-targets.js";
-import { CONTROL_PLANE, DB, modelWith, PENDING, podRecord, TOPOLOGY, WEB } from "../../hand-made.js";
+} from "../../../src/cluster/failures/failure-targets.ts";
+import { CONTROL_PLANE, DB, modelWith, PENDING, podRecord, TOPOLOGY, WEB } from "../../hand-made.ts";
 
 describe("a target of a failure", () => {
   const model = modelWith({ network: { entryPoints: [{ hosts: [{ name: "lb-0" }, { name: "lb-1" }] }] } });

@@ -4,9 +4,9 @@
  */
 import { range } from "d3-array";
 import { describe, expect, it } from "vitest";
-import type { ScenarioModel } from "../../../src/cluster/model/model.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { clusterOf, compiledOf } from "../scenarios.js";
+import type { ScenarioModel } from "../../../src/cluster/model/model.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { clusterOf, compiledOf } from "../scenarios.ts";
 
 /** These have both node autoscalers, each kind of failure, a scaling to zero (5) and memory pressure (24). */
 const COVERING_SEEDS = [4, 5, 7, 8, 11, 24];

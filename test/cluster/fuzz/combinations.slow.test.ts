@@ -10,10 +10,10 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { greatest, least, range } from "d3-array";
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { faultOf } from "./combinations/faults.js";
-import { combinationOf, FEATURES } from "./combinations/features.js";
-import { REGRESSIONS } from "./combinations/regressions.js";
+import { present } from "../../../src/base/assert.ts";
+import { faultOf } from "./combinations/faults.ts";
+import { combinationOf, FEATURES } from "./combinations/features.ts";
+import { REGRESSIONS } from "./combinations/regressions.ts";
 
 const COUNT = Number(process.env.SEATRIAL_COMBINATIONS ?? 200);
 /** By default, only enough seeds run for every feature to occur. */

@@ -4,12 +4,12 @@
  */
 import { range } from "d3-array";
 import { describe, expect, it } from "vitest";
-import { MINUTE } from "../../../src/base/units/time.js";
-import type { Cluster } from "../../../src/cluster/cluster.js";
-import type { ScenarioModel } from "../../../src/cluster/model/model.js";
-import { clusterOf } from "../scenarios.js";
-import { REQUEST_PATH_FAILURES } from "./random-request-path.js";
-import { FUZZED_FAILURES, kindOf, randomScenario, SLOW_DISK } from "./random-scenario.js";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import type { Cluster } from "../../../src/cluster/cluster.ts";
+import type { ScenarioModel } from "../../../src/cluster/model/model.ts";
+import { clusterOf } from "../scenarios.ts";
+import { REQUEST_PATH_FAILURES } from "./random-request-path.ts";
+import { FUZZED_FAILURES, kindOf, randomScenario, SLOW_DISK } from "./random-scenario.ts";
 
 /** Together these have every kind of failure. A new kind needs a seed that has it. */
 const COVERING_SEEDS = [1, 3, 6, 10, 21, 29, 68, 74, 85];

@@ -4,8 +4,8 @@
  * They use their own random stream, so that they do not change the rest of a seed's scenario.
  */
 
-import { CONTAINER_NETWORKS } from "../../../src/cluster/container-network/rules/cni/registry.js";
-import { RandomStreams } from "../../../src/engine/random.js";
+import { CONTAINER_NETWORKS } from "../../../src/cluster/container-network/rules/cni/registry.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
 
 /** The networks that have routes of their own between nodes. Other tests cover the subnets of the Amazon VPC CNI. */
 export const ROUTED_NETWORKS = CONTAINER_NETWORKS.filter(({ name }) => name !== "aws-vpc-cni");

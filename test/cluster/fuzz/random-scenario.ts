@@ -3,19 +3,19 @@
  * determines the scenario.
  */
 
-import { present } from "../../../src/base/assert.js";
+import { present } from "../../../src/base/assert.ts";
 import {
   FAILURE_KIND_NAMES,
   FAILURE_KINDS,
   type FailureKindName,
-} from "../../../src/base/failures/failure-kinds.js";
-import type { FailureParameters } from "../../../src/base/failures/fault-injector.js";
-import type { FailureScope } from "../../../src/base/failures/targets.js";
-import type { FailureModel } from "../../../src/cluster/model/failures.js";
-import type { ScenarioModel } from "../../../src/cluster/model/model.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { compiledOf } from "../scenarios.js";
-import { randomRequestPath } from "./random-request-path.js";
+} from "../../../src/base/failures/failure-kinds.ts";
+import type { FailureParameters } from "../../../src/base/failures/fault-injector.ts";
+import type { FailureScope } from "../../../src/base/failures/targets.ts";
+import type { FailureModel } from "../../../src/cluster/model/failures.ts";
+import type { ScenarioModel } from "../../../src/cluster/model/model.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { compiledOf } from "../scenarios.ts";
+import { randomRequestPath } from "./random-request-path.ts";
 
 /** All failures are repaired by this time. The rest of the run is for recovery. */
 const FAILURES_END_MINUTES = 8;

@@ -4,14 +4,14 @@
  */
 
 import { describe, expect, it } from "vitest";
-import { MINUTE, type Micros, SECOND } from "../../../src/base/units/time.js";
-import type { Cluster } from "../../../src/cluster/cluster.js";
-import { PRINCIPLES } from "../../../src/cluster/container-network/rules/principles.js";
-import type { CentreFraction } from "../../../src/cluster/entry-points/entry-point.js";
-import { Invariants } from "../../../src/cluster/invariants/invariants.js";
-import type { PodRecord } from "../../../src/cluster/store/records.js";
-import type { ApiChange } from "../../../src/cluster/store/writes.js";
-import { clusterOf, compiledOf } from "../scenarios.js";
+import { MINUTE, type Micros, SECOND } from "../../../src/base/units/time.ts";
+import type { Cluster } from "../../../src/cluster/cluster.ts";
+import { PRINCIPLES } from "../../../src/cluster/container-network/rules/principles.ts";
+import type { CentreFraction } from "../../../src/cluster/entry-points/entry-point.ts";
+import { Invariants } from "../../../src/cluster/invariants/invariants.ts";
+import type { PodRecord } from "../../../src/cluster/store/records.ts";
+import type { ApiChange } from "../../../src/cluster/store/writes.ts";
+import { clusterOf, compiledOf } from "../scenarios.ts";
 
 type Loose<Record> = { -readonly [Field in keyof Record]: Record[Field] };
 

@@ -3,7 +3,7 @@
  * real cluster, those pods may overcommit their nodes.
  */
 import { describe, expect, it } from "vitest";
-import { clusterOf, compiledOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.ts";
 
 const POD = (name: string, cpu: string, more = "") => `
 apiVersion: v1

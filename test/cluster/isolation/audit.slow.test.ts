@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import type { IsolationAudit } from "../../../src/cluster/isolation/isolation-audit.js";
-import type { ScenarioModel } from "../../../src/cluster/model/model.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { modelForPolicy } from "../../../src/cluster/under-policy.js";
-import { clusterOf, compiledOf, threeCentres } from "../scenarios.js";
-import { randomIsolation } from "./random-rules.js";
-import { ReferenceAudit } from "./reference-audit.js";
+import type { IsolationAudit } from "../../../src/cluster/isolation/isolation-audit.ts";
+import type { ScenarioModel } from "../../../src/cluster/model/model.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { modelForPolicy } from "../../../src/cluster/under-policy.ts";
+import { clusterOf, compiledOf, threeCentres } from "../scenarios.ts";
+import { randomIsolation } from "./random-rules.ts";
+import { ReferenceAudit } from "./reference-audit.ts";
 
 const RUNS = 6;
 

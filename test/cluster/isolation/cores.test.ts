@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import { parseQuantity } from "../../../src/base/units/quantity.js";
+import { parseQuantity } from "../../../src/base/units/quantity.ts";
 import {
   NodeCores,
   type TakenCores,
   type TopologyPolicy,
-} from "../../../src/cluster/isolation/rules/cores.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import type { Container } from "../../../src/kube/api/containers.js";
-import { emptyPodSpec } from "../../../src/kube/api/pods.js";
-import { hasExclusiveCores, qosClassOf } from "../../../src/kube/api/qos.js";
+} from "../../../src/cluster/isolation/rules/cores.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import type { Container } from "../../../src/kube/api/containers.ts";
+import { emptyPodSpec } from "../../../src/kube/api/pods.ts";
+import { hasExclusiveCores, qosClassOf } from "../../../src/kube/api/qos.ts";
 
 function container(requests: Record<string, string>, limits: Record<string, string>): Container {
   const amounts = (list: Record<string, string>) =>

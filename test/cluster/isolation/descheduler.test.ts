@@ -1,16 +1,16 @@
 import { describe, expect, it } from "vitest";
-import { fromWhole } from "../../../src/base/units/quantity.js";
-import type { BoundPod, ReadyNode } from "../../../src/cluster/isolation/rules/descheduler/cluster-view.js";
-import { deschedule } from "../../../src/cluster/isolation/rules/descheduler/deschedule.js";
+import { fromWhole } from "../../../src/base/units/quantity.ts";
+import type { BoundPod, ReadyNode } from "../../../src/cluster/isolation/rules/descheduler/cluster-view.ts";
+import { deschedule } from "../../../src/cluster/isolation/rules/descheduler/deschedule.ts";
 import {
   DEFAULT_EVICTOR,
   type DeschedulerPlugin,
   type DeschedulerPolicy,
   type EvictorArgs,
   REQUIRED_AFFINITY,
-} from "../../../src/cluster/isolation/rules/descheduler/policy.js";
-import type { TopologySpreadConstraint } from "../../../src/kube/api/affinity.js";
-import { emptyPodSpec, type PodSpec } from "../../../src/kube/api/pods.js";
+} from "../../../src/cluster/isolation/rules/descheduler/policy.ts";
+import type { TopologySpreadConstraint } from "../../../src/kube/api/affinity.ts";
+import { emptyPodSpec, type PodSpec } from "../../../src/kube/api/pods.ts";
 
 const ZONE = "topology.kubernetes.io/zone";
 const ZONES = ["a", "a", "b", "b", "c", "c"];

@@ -5,8 +5,8 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { DIMENSIONS } from "../../../src/cluster/isolation/rules/dimensions.js";
-import { isolationRule } from "../../../src/scenario/schema/isolation.js";
+import { DIMENSIONS } from "../../../src/cluster/isolation/rules/dimensions.ts";
+import { isolationRule } from "../../../src/scenario/schema/isolation.ts";
 
 const page = readFileSync(new URL("../../../docs/how-to/isolate-workloads.md", import.meta.url), "utf8");
 

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import type { IsolationRow } from "../../../src/base/metrics/isolation.js";
-import { DIMENSIONS } from "../../../src/cluster/isolation/rules/dimensions.js";
-import { runModel } from "../../../src/cluster/simulate.js";
-import { fileSource } from "../../../src/kube/read/files.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { ROOT, Workspace } from "../../app/cli/harness.js";
+import { present } from "../../../src/base/assert.ts";
+import type { IsolationRow } from "../../../src/base/metrics/isolation.ts";
+import { DIMENSIONS } from "../../../src/cluster/isolation/rules/dimensions.ts";
+import { runModel } from "../../../src/cluster/simulate.ts";
+import { fileSource } from "../../../src/kube/read/files.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import { ROOT, Workspace } from "../../app/cli/harness.ts";
 
 const { compiled } = loadScenario("scenarios/isolation-eight-ways/scenario.yaml", fileSource());
 

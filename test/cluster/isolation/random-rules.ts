@@ -2,7 +2,7 @@
  * Generates small random clusters with isolation rules, for differential tests of the code that detects rule
  * violations. The seed alone determines the cluster.
  */
-import { RandomStreams } from "../../../src/engine/random.js";
+import { RandomStreams } from "../../../src/engine/random.ts";
 
 const CENTRES = ["alpha", "beta", "gamma"];
 

@@ -3,10 +3,10 @@
  * violates each isolation rule. It scans all pods for every query, and evaluates each rule directly from its
  * definition.
  */
-import type { Cluster } from "../../../src/cluster/cluster.js";
-import type { IsolationRule } from "../../../src/cluster/isolation/rules/rules.js";
-import type { Model } from "../../../src/cluster/model/model.js";
-import type { PodRecord } from "../../../src/cluster/store/records.js";
+import type { Cluster } from "../../../src/cluster/cluster.ts";
+import type { IsolationRule } from "../../../src/cluster/isolation/rules/rules.ts";
+import type { Model } from "../../../src/cluster/model/model.ts";
+import type { PodRecord } from "../../../src/cluster/store/records.ts";
 
 const LABELS = {
   site: "topology.kubernetes.io/region",

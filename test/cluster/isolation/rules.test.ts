@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { WorkloadResolver } from "../../../src/cluster/isolation/rules/workloads.js";
-import type { ScenarioModel } from "../../../src/cluster/model/model.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { modelForPolicy } from "../../../src/cluster/under-policy.js";
-import type { KubernetesObject } from "../../../src/kube/api/objects.js";
-import { formatProblem } from "../../../src/kube/read/problems.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { edited, memory, messages, WEB_MANIFEST } from "../../scenario/support.js";
+import { WorkloadResolver } from "../../../src/cluster/isolation/rules/workloads.ts";
+import type { ScenarioModel } from "../../../src/cluster/model/model.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { modelForPolicy } from "../../../src/cluster/under-policy.ts";
+import type { KubernetesObject } from "../../../src/kube/api/objects.ts";
+import { formatProblem } from "../../../src/kube/read/problems.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import { edited, memory, messages, WEB_MANIFEST } from "../../scenario/support.ts";
 
 /**
  * Compiles the shared small test scenario with these isolation rules added. Its centre `production` has three

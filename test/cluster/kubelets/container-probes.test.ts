@@ -3,9 +3,9 @@
  * Kubernetes' pkg/kubelet/prober.
  */
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import { podProbeOutcome } from "../../../src/cluster/kubelets/container-probes.js";
-import type { Container, Probe } from "../../../src/kube/api/containers.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { podProbeOutcome } from "../../../src/cluster/kubelets/container-probes.ts";
+import type { Container, Probe } from "../../../src/kube/api/containers.ts";
 
 const DEFAULTS: Probe = {
   initialDelaySeconds: 0,

@@ -1,7 +1,7 @@
 /** Tests which ways of ending a pod a Job's podFailurePolicy can ignore. */
 import { expect, it } from "vitest";
-import { MINUTE } from "../../../src/base/units/time.js";
-import { clusterOf, compiledOf } from "../scenarios.js";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import { clusterOf, compiledOf } from "../scenarios.ts";
 
 const JOB = `{ apiVersion: batch/v1, kind: Job, metadata: { name: work, annotations: { seatrial.dev/duration: 8m } },
       spec: { backoffLimit: 0, podFailurePolicy: { rules: [{ action: Ignore, onPodConditions: [{ type: DisruptionTarget }] }] },

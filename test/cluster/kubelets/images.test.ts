@@ -1,8 +1,8 @@
 /** Tests image pulls while the centre that hosts the image registry is down. */
 import { describe, expect, it } from "vitest";
-import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { durationsOfPulls, worksOfPulls } from "../../../src/cluster/kubelets/shared-pulls.js";
-import { clusterOf, compiledOf } from "../scenarios.js";
+import { MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import { durationsOfPulls, worksOfPulls } from "../../../src/cluster/kubelets/shared-pulls.ts";
+import { clusterOf, compiledOf } from "../scenarios.ts";
 
 function cluster(
   image: string,

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import { sidecarsTerminationUs } from "../../../src/cluster/kubelets/termination-time.js";
-import type { Container, Probe } from "../../../src/kube/api/containers.js";
-import { NodeHarness } from "../node-harness.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { sidecarsTerminationUs } from "../../../src/cluster/kubelets/termination-time.ts";
+import type { Container, Probe } from "../../../src/kube/api/containers.ts";
+import { NodeHarness } from "../node-harness.ts";
 
 // The expected times in this file follow from the fixed delays of NodeHarness. Creating the sandbox, pulling
 // the image and starting a container take 0.5 s each, and an init container runs for 3 s. An application

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { fromWhole } from "../../../src/base/units/quantity.js";
-import { SECOND } from "../../../src/base/units/time.js";
-import type { PodRecord } from "../../../src/cluster/store/records.js";
-import { NodeHarness } from "../node-harness.js";
+import { fromWhole } from "../../../src/base/units/quantity.ts";
+import { SECOND } from "../../../src/base/units/time.ts";
+import type { PodRecord } from "../../../src/cluster/store/records.ts";
+import { NodeHarness } from "../node-harness.ts";
 
 /** Records the times at which pods start and stop serving. */
 function serving(harness: NodeHarness): (readonly [seconds: number, pod: string, serving: boolean])[] {

@@ -3,8 +3,8 @@
  * after the shortage has ended.
  */
 import { describe, expect, it } from "vitest";
-import { MINUTE, type Micros, SECOND } from "../../../src/base/units/time.js";
-import { clusterOf, compiledOf } from "../scenarios.js";
+import { MINUTE, type Micros, SECOND } from "../../../src/base/units/time.ts";
+import { clusterOf, compiledOf } from "../scenarios.ts";
 
 /**
  * The interval at which the kubelet checks for memory pressure. `REPORT_US` is the longest delay from a check

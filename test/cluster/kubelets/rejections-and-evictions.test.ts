@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { MINUTE, type Micros, SECOND } from "../../../src/base/units/time.js";
-import { clusterOf, compiledOf } from "../scenarios.js";
+import { MINUTE, type Micros, SECOND } from "../../../src/base/units/time.ts";
+import { clusterOf, compiledOf } from "../scenarios.ts";
 
 /** Builds a cluster with one node of 4 CPUs and 4 GiB. `spec` and `workload` are further fields. */
 function oneNode(objects: readonly string[], spec: string, workload = "") {

@@ -1,9 +1,9 @@
 /** Tests broken versions, quotas, probes and limits in a whole cluster. */
 import { describe, expect, it } from "vitest";
-import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { applicationOf } from "../../../src/cluster/load/application.js";
-import { memoryLimitOf } from "../../../src/cluster/model/pod-resources.js";
-import { clusterOf, compiledOf } from "../scenarios.js";
+import { MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import { applicationOf } from "../../../src/cluster/load/application.ts";
+import { memoryLimitOf } from "../../../src/cluster/model/pod-resources.ts";
+import { clusterOf, compiledOf } from "../scenarios.ts";
 
 const PROBED = "{ name: web, image: web, readinessProbe: { tcpSocket: { port: 80 } } }";
 

@@ -1,5 +1,5 @@
 /** Small scenarios with `busy`: four pods of web, each on a node with one core, and 100 requests a second. */
-import type { Mapping } from "../fuzz/combinations/draft.js";
+import type { Mapping } from "../fuzz/combinations/draft.ts";
 
 export function workloadOf(
   name: string,

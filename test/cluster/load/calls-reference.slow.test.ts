@@ -3,11 +3,11 @@
  * between load steps, and sharing them between queues that differ by less than 0.1 %.
  */
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { runModel, simulate } from "../../../src/cluster/simulate.js";
-import { combinationOf } from "../fuzz/combinations/features.js";
-import { PROPERTIES } from "../fuzz/combinations/properties.js";
-import { compiledOf } from "../scenarios.js";
+import { present } from "../../../src/base/assert.ts";
+import { runModel, simulate } from "../../../src/cluster/simulate.ts";
+import { combinationOf } from "../fuzz/combinations/features.ts";
+import { PROPERTIES } from "../fuzz/combinations/properties.ts";
+import { compiledOf } from "../scenarios.ts";
 
 const FEATURES = ["callCycle", "calleeLoad", "dnsLoad", "blockingCall", "greyZone", "shift-traffic"];
 /**

@@ -1,8 +1,8 @@
 /** Tests load along calls against queueing theory and against a request-by-request simulation. */
 import { describe, expect, it } from "vitest";
-import type { Replication } from "../../../src/base/metrics/replication.js";
-import { app, type Parts, run, totalsOf } from "../requests/runs.js";
-import { type Stage, simulateChain } from "./request-by-request.js";
+import type { Replication } from "../../../src/base/metrics/replication.ts";
+import { app, type Parts, run, totalsOf } from "../requests/runs.ts";
+import { type Stage, simulateChain } from "./request-by-request.ts";
 
 const NAMES = ["web", "api", "db"];
 /** Without probes, overloaded pods stay in the endpoints. */

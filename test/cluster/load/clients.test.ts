@@ -1,6 +1,6 @@
 /** Tests that the load model treats each kind of client, probe and limit as the real path does. */
 import { describe, expect, it } from "vitest";
-import { type App, app, type Parts, run, totalsOf } from "../requests/runs.js";
+import { type App, app, type Parts, run, totalsOf } from "../requests/runs.ts";
 
 const failed = (parts: Parts): number => totalsOf(run({ horizon: "4m", ...parts })).failed;
 const inZone = (zone: string): string => `nodeSelector: { topology.kubernetes.io/zone: ${zone} }`;

@@ -1,10 +1,10 @@
 /** Tests disks that fill up in a complete cluster. */
 
 import { describe, expect, it } from "vitest";
-import { MINUTE } from "../../../src/base/units/time.js";
-import { expectRefusal } from "../refusal.js";
-import { compiledOf } from "../scenarios.js";
-import { cronJob, scenarioOf, started, workload } from "./growth-scenarios.js";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import { expectRefusal } from "../refusal.ts";
+import { compiledOf } from "../scenarios.ts";
+import { cronJob, scenarioOf, started, workload } from "./growth-scenarios.ts";
 
 const GIB = 2 ** 30;
 const WRITER = "deployment/default/writer";

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { ExcessRequests, growthBehind, isGrowing } from "../../../src/cluster/load/growing-queues.js";
-import type { PodLoad } from "../../../src/cluster/load/load-pods.js";
-import type { AttemptTotals } from "../../../src/cluster/load/rules/attempts.js";
-import { modelWith, partly, podRecord, seconds } from "../../hand-made.js";
+import { ExcessRequests, growthBehind, isGrowing } from "../../../src/cluster/load/growing-queues.ts";
+import type { PodLoad } from "../../../src/cluster/load/load-pods.ts";
+import type { AttemptTotals } from "../../../src/cluster/load/rules/attempts.ts";
+import { modelWith, partly, podRecord, seconds } from "../../hand-made.ts";
 
 /** The pod has two workers, which serve 10 requests per second. */
 function podLoad(load: number, queue = Infinity, inSystem = 0) {

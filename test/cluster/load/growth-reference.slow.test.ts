@@ -1,9 +1,9 @@
 /** Checks that skipping the kubelet's passes before the earliest possible shortage changes no result. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { runModel } from "../../../src/cluster/simulate.js";
-import { combinationOf } from "../fuzz/combinations/features.js";
-import { compiledOf } from "../scenarios.js";
+import { present } from "../../../src/base/assert.ts";
+import { runModel } from "../../../src/cluster/simulate.ts";
+import { combinationOf } from "../fuzz/combinations/features.ts";
+import { compiledOf } from "../scenarios.ts";
 
 /** The number of combinations with each feature. `npm run nightly` raises it. */
 const RUNS = Number(process.env.SEATRIAL_CASES ?? 1);

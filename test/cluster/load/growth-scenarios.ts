@@ -1,7 +1,7 @@
 /** Small scenarios in which pods use memory or disk space, with a record of what the kubelets report. */
-import type { Shortage } from "../../../src/base/metrics/cause-facts.js";
-import { SECOND } from "../../../src/base/units/time.js";
-import { clusterOf, compiledOf } from "../scenarios.js";
+import type { Shortage } from "../../../src/base/metrics/cause-facts.ts";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { clusterOf, compiledOf } from "../scenarios.ts";
 
 type Mapping = Record<string, unknown>;
 

@@ -3,11 +3,11 @@
  * bucket.
  */
 import { describe, expect, it } from "vitest";
-import { distributionOf } from "../../../src/cluster/load/rules/histogram.js";
-import { QueueCurve } from "../../../src/cluster/load/rules/queue.js";
-import { Responses } from "../../../src/cluster/load/rules/responses.js";
-import { slowerThan, waitingProbability } from "../../../src/cluster/load/rules/waiting.js";
-import { RandomStreams } from "../../../src/engine/random.js";
+import { distributionOf } from "../../../src/cluster/load/rules/histogram.ts";
+import { QueueCurve } from "../../../src/cluster/load/rules/queue.ts";
+import { Responses } from "../../../src/cluster/load/rules/responses.ts";
+import { slowerThan, waitingProbability } from "../../../src/cluster/load/rules/waiting.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
 
 const stream = new RandomStreams("histogram").stream("queues");
 const uniform = (): number => stream.below(1e6) / 1e6;

@@ -3,8 +3,8 @@
  * overload.
  */
 import { describe, expect, it } from "vitest";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { clusterOf, compiledOf } from "../scenarios.js";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { clusterOf, compiledOf } from "../scenarios.ts";
 
 const WEB = (replicas: number, more = "") => `
 apiVersion: apps/v1

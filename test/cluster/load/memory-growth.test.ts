@@ -1,9 +1,9 @@
 /** Tests memory that grows with a container's age, in workloads that have no Service and no request cost. */
 
 import { describe, expect, it } from "vitest";
-import { expectRefusal } from "../refusal.js";
-import { compiledOf } from "../scenarios.js";
-import { cronJob, scenarioOf, started, workload } from "./growth-scenarios.js";
+import { expectRefusal } from "../refusal.ts";
+import { compiledOf } from "../scenarios.ts";
+import { cronJob, scenarioOf, started, workload } from "./growth-scenarios.ts";
 
 const MIB = 2 ** 20;
 const WORKER = "deployment/default/worker";

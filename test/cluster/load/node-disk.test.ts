@@ -1,11 +1,11 @@
 /** Tests the rules for what is on a disk, which limits cover it, and which workload is held responsible. */
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import { FailedPodsBackoff } from "../../../src/cluster/controllers/failed-pods-backoff.js";
-import type { DiskWrite } from "../../../src/cluster/load/rules/disk-model.js";
-import { holderOf, largestHolder, type ResourceUser } from "../../../src/cluster/load/rules/eviction.js";
-import { diskHolder, storageLimitsOf, writtenBy } from "../../../src/cluster/load/rules/node-disk.js";
-import { quantityOf } from "../../../src/scenario/scalars.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { FailedPodsBackoff } from "../../../src/cluster/controllers/failed-pods-backoff.ts";
+import type { DiskWrite } from "../../../src/cluster/load/rules/disk-model.ts";
+import { holderOf, largestHolder, type ResourceUser } from "../../../src/cluster/load/rules/eviction.ts";
+import { diskHolder, storageLimitsOf, writtenBy } from "../../../src/cluster/load/rules/node-disk.ts";
+import { quantityOf } from "../../../src/scenario/scalars.ts";
 
 const write = (to: DiskWrite["to"], bytesMax = Number.POSITIVE_INFINITY): DiskWrite => ({
   to,

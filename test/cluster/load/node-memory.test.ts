@@ -2,12 +2,12 @@
  * Tests the order in which the kubelet evicts pods and the kernel kills them when a node is low on memory.
  */
 import { describe, expect, it } from "vitest";
-import { evictionOrder, type ResourceUser } from "../../../src/cluster/load/rules/eviction.js";
+import { evictionOrder, type ResourceUser } from "../../../src/cluster/load/rules/eviction.ts";
 import {
   type MemoryUser,
   oomScoreAdjustment,
   oomVictim,
-} from "../../../src/cluster/load/rules/node-memory.js";
+} from "../../../src/cluster/load/rules/node-memory.ts";
 
 const GIB = 2 ** 30;
 

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
-import { OutcomeCache } from "../../../src/cluster/load/outcome-cache.js";
-import { fixed } from "../../../src/cluster/network/rules/durations.js";
+import { OutcomeCache } from "../../../src/cluster/load/outcome-cache.ts";
+import { fixed } from "../../../src/cluster/network/rules/durations.ts";
 import {
   type OutcomeTimes,
   oneOf,
   sequence,
   successAfter,
   type WeightedOutcome,
-} from "../../../src/cluster/network/rules/outcome.js";
+} from "../../../src/cluster/network/rules/outcome.ts";
 
 const [A, B, C] = [successAfter(fixed(1e3)), successAfter(fixed(2e4)), successAfter(fixed(3e5))];
 const mixOf = (weight: number, ...others: OutcomeTimes[]): WeightedOutcome[] => [

@@ -1,15 +1,15 @@
 import { expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { SECOND } from "../../../src/base/units/time.js";
-import { coresPerWeight } from "../../../src/cluster/load/rules/cpu-shares.js";
-import { runModel, tablesOf } from "../../../src/cluster/simulate.js";
-import { recoveryTimeOf } from "../../../src/outages/recovery-time.js";
-import { trialFactsOf } from "../../../src/outages/trial-facts.js";
-import { rankCauses } from "../../../src/report/causes.js";
-import { decidingCauses } from "../../../src/report/summary/prose.js";
-import { autoscalerOf } from "../../small-scenario.js";
-import { clusterOf, compiledOf } from "../scenarios.js";
-import { busyScenario, USERS, workloadOf } from "./busy-scenarios.js";
+import { present } from "../../../src/base/assert.ts";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { coresPerWeight } from "../../../src/cluster/load/rules/cpu-shares.ts";
+import { runModel, tablesOf } from "../../../src/cluster/simulate.ts";
+import { recoveryTimeOf } from "../../../src/outages/recovery-time.ts";
+import { trialFactsOf } from "../../../src/outages/trial-facts.ts";
+import { rankCauses } from "../../../src/report/causes.ts";
+import { decidingCauses } from "../../../src/report/summary/prose.ts";
+import { autoscalerOf } from "../../small-scenario.ts";
+import { clusterOf, compiledOf } from "../scenarios.ts";
+import { busyScenario, USERS, workloadOf } from "./busy-scenarios.ts";
 
 const LOSS = { name: "loss", kind: "power", scope: { centre: "b" }, at: "2m" };
 

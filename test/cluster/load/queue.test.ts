@@ -3,13 +3,13 @@
  * expected values come from M/M/1 and M/M/c theory, and from the conservation of requests.
  */
 import { describe, expect, it } from "vitest";
-import { QueueCurve, responseTime } from "../../../src/cluster/load/rules/queue.js";
+import { QueueCurve, responseTime } from "../../../src/cluster/load/rules/queue.ts";
 import {
   fullProbability,
   meanInSystem,
   slowerThan,
   waitingProbability,
-} from "../../../src/cluster/load/rules/waiting.js";
+} from "../../../src/cluster/load/rules/waiting.ts";
 
 /**
  * Advances the queue in one-second steps until it is in its steady state, and returns the number of requests

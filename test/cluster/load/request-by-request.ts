@@ -3,7 +3,7 @@
  * model. Arrivals are a Poisson process, service times are exponential, and each pod serves one request at a time.
  */
 import { bisector } from "d3-array";
-import { RandomStreams } from "../../../src/engine/random.js";
+import { RandomStreams } from "../../../src/engine/random.ts";
 
 /** All times are in seconds. `timeout` and `retries` are those with which the service is called. */
 export interface Stage {

@@ -1,11 +1,11 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import type { RunOptions } from "../../../src/cluster/model/model.js";
-import { deferredExponential } from "../../../src/cluster/network/rules/durations.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import type { Mapping } from "../fuzz/combinations/draft.js";
-import { compiledOf } from "../scenarios.js";
-import { busyScenario, workloadOf } from "./busy-scenarios.js";
+import { present } from "../../../src/base/assert.ts";
+import type { RunOptions } from "../../../src/cluster/model/model.ts";
+import { deferredExponential } from "../../../src/cluster/network/rules/durations.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import type { Mapping } from "../fuzz/combinations/draft.ts";
+import { compiledOf } from "../scenarios.ts";
+import { busyScenario, workloadOf } from "./busy-scenarios.ts";
 
 const WORKLOAD = {
   objects: [...workloadOf("web", 2), ...workloadOf("api", 2)],

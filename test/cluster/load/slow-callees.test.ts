@@ -1,7 +1,7 @@
 /** Tests the note that says why the callee of tied-up pods is slow. */
 import { describe, expect, it } from "vitest";
-import { rankCauses } from "../../../src/report/causes.js";
-import { app, run } from "../requests/runs.js";
+import { rankCauses } from "../../../src/report/causes.ts";
+import { app, run } from "../requests/runs.ts";
 
 interface Case {
   readonly call?: string;

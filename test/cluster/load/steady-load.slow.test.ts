@@ -1,17 +1,17 @@
 /** Compares each shortcut of the load steps with a run that lacks only that one, on random combinations of features. */
 import { isDeepStrictEqual } from "node:util";
 import { vi } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import type { MetricValue } from "../../../src/base/metrics/replication.js";
-import { ResponseOutcomes } from "../../../src/cluster/load/response-outcomes.js";
-import { SteadyLoad } from "../../../src/cluster/load/steady-load.js";
-import type { RunOptions } from "../../../src/cluster/model/model.js";
-import { binsOf } from "../../../src/cluster/network/rules/durations.js";
-import type { OutcomeTimes } from "../../../src/cluster/network/rules/outcome.js";
-import { runModel, tablesOf } from "../../../src/cluster/simulate.js";
-import { testLaw } from "../../laws/law.js";
-import { combinationOf } from "../fuzz/combinations/features.js";
-import { compiledOf } from "../scenarios.js";
+import { present } from "../../../src/base/assert.ts";
+import type { MetricValue } from "../../../src/base/metrics/replication.ts";
+import { ResponseOutcomes } from "../../../src/cluster/load/response-outcomes.ts";
+import { SteadyLoad } from "../../../src/cluster/load/steady-load.ts";
+import type { RunOptions } from "../../../src/cluster/model/model.ts";
+import { binsOf } from "../../../src/cluster/network/rules/durations.ts";
+import type { OutcomeTimes } from "../../../src/cluster/network/rules/outcome.ts";
+import { runModel, tablesOf } from "../../../src/cluster/simulate.ts";
+import { testLaw } from "../../laws/law.ts";
+import { combinationOf } from "../fuzz/combinations/features.ts";
+import { compiledOf } from "../scenarios.ts";
 
 const WITH_CALLS = ["backendCall", "busy"];
 /** The default seed must decide each comparison. Of the further ones in `npm run nightly`, many do not. */

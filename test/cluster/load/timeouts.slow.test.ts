@@ -1,11 +1,11 @@
 /** Tests that links, lost packets, unreachable pods and retries all count against what a client waits. */
 import { describe, expect, it, vi } from "vitest";
-import type { Replication } from "../../../src/base/metrics/replication.js";
-import { CallRoutes } from "../../../src/cluster/load/call-routes.js";
-import { exponential, fixed, probabilityAbove, sum } from "../../../src/cluster/network/rules/durations.js";
-import { failureProbability } from "../../../src/cluster/network/rules/outcome.js";
-import { exchange } from "../../../src/cluster/network/rules/transport.js";
-import { app, type Parts, run, totalsOf } from "../requests/runs.js";
+import type { Replication } from "../../../src/base/metrics/replication.ts";
+import { CallRoutes } from "../../../src/cluster/load/call-routes.ts";
+import { exponential, fixed, probabilityAbove, sum } from "../../../src/cluster/network/rules/durations.ts";
+import { failureProbability } from "../../../src/cluster/network/rules/outcome.ts";
+import { exchange } from "../../../src/cluster/network/rules/transport.ts";
+import { app, type Parts, run, totalsOf } from "../requests/runs.ts";
 
 const SPREAD = (name: string): string =>
   `topologySpreadConstraints: [{ maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: DoNotSchedule, labelSelector: { matchLabels: { app: ${name} } } }]`;

@@ -3,9 +3,9 @@
  * as they do with kubectl.
  */
 import { describe, expect, it } from "vitest";
-import { MINUTE } from "../../../src/base/units/time.js";
-import type { PodRecord } from "../../../src/cluster/store/records.js";
-import { clusterOf, compiledOf } from "../scenarios.js";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import type { PodRecord } from "../../../src/cluster/store/records.ts";
+import { clusterOf, compiledOf } from "../scenarios.ts";
 
 interface Setup {
   readonly actors?: readonly string[];

@@ -1,11 +1,11 @@
 /** Tests what steps on etcd do to the members that the operator cannot reach. */
 
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import { conditionSentences } from "../../../src/report/condition-sentences.js";
-import { expectRefusal } from "../refusal.js";
-import { clusterOf } from "../scenarios.js";
-import { stretchedEtcd } from "./stretched-etcd.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { conditionSentences } from "../../../src/report/condition-sentences.ts";
+import { expectRefusal } from "../refusal.ts";
+import { clusterOf } from "../scenarios.ts";
+import { stretchedEtcd } from "./stretched-etcd.ts";
 
 const FORCE = { forceNewCluster: "etcd-far-0" };
 const BACKUP = { backup: "etcd-a-0" };

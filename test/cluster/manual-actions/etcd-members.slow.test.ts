@@ -3,12 +3,12 @@
  * and restoring a backup.
  */
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { MINUTE } from "../../../src/base/units/time.js";
-import type { Cluster } from "../../../src/cluster/cluster.js";
-import type { ScenarioModel } from "../../../src/cluster/model/model.js";
-import type { PodRecord } from "../../../src/cluster/store/records.js";
-import { RaftInvariants } from "../../../src/raft/checkers.js";
-import { clusterOf, compiledOf } from "../scenarios.js";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import type { Cluster } from "../../../src/cluster/cluster.ts";
+import type { ScenarioModel } from "../../../src/cluster/model/model.ts";
+import type { PodRecord } from "../../../src/cluster/store/records.ts";
+import { RaftInvariants } from "../../../src/raft/checkers.ts";
+import { clusterOf, compiledOf } from "../scenarios.ts";
 
 function cluster(etcd: string, failures: string, actors: string, isChecked = true) {
   const compiled = compiledOf(

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { MINUTE } from "../../../src/base/units/time.js";
-import { compiledOf, unstartedCluster } from "../scenarios.js";
-import { SCALE_STANDBY, twoSites } from "./runbook-support.js";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import { compiledOf, unstartedCluster } from "../scenarios.ts";
+import { SCALE_STANDBY, twoSites } from "./runbook-support.ts";
 
 it("a runbook runs 10,000 steps that take no time", () => {
   const steps = Array.from({ length: 10_000 }, () => ({ waitUntil: { reachable: "far" } }));

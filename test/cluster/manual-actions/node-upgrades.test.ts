@@ -2,8 +2,8 @@
  * Tests rolling node upgrades, in which an administrator drains, restarts and uncordons the nodes in turn.
  */
 import { describe, expect, it } from "vitest";
-import { MINUTE } from "../../../src/base/units/time.js";
-import { clusterOf, compiledOf } from "../scenarios.js";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import { clusterOf, compiledOf } from "../scenarios.ts";
 
 function upgrade(step: string, minAvailable: number) {
   const compiled = compiledOf(

@@ -1,5 +1,5 @@
 /** A small cluster over two sites, for tests of runbooks. */
-import { nodePool, workloadOf } from "../../small-scenario.js";
+import { nodePool, workloadOf } from "../../small-scenario.ts";
 
 const centre = (name: string) => ({ name, nodePools: [nodePool("app", 1)] });
 

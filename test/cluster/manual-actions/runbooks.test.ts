@@ -1,12 +1,12 @@
 /** Tests the triggers, times and waits of runbooks against times that are worked out by hand. */
 
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { MINUTE } from "../../../src/base/units/time.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { expectRefusal } from "../refusal.js";
-import { compiledOf } from "../scenarios.js";
-import { CITY_LOST, SCALE_STANDBY, twoSites } from "./runbook-support.js";
+import { present } from "../../../src/base/assert.ts";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { expectRefusal } from "../refusal.ts";
+import { compiledOf } from "../scenarios.ts";
+import { CITY_LOST, SCALE_STANDBY, twoSites } from "./runbook-support.ts";
 
 const WEB_DOWN = { serviceDown: { service: "default/web", for: "1m" } };
 const unreachable = (location: string) => ({ unreachable: { location, for: "1m" } });

@@ -1,9 +1,9 @@
 /** Tests how the steps on nodes, pods, rollouts, traffic and etcd end if there is nothing to do, or nothing to do it with. */
 import { expect, it } from "vitest";
-import { outcomeOfStep } from "../../../src/base/metrics/runbooks.js";
-import { unfoundedOutcomes } from "../fuzz/combinations/step-effects.js";
-import { clusterOf } from "../scenarios.js";
-import { stretchedEtcd } from "./stretched-etcd.js";
+import { outcomeOfStep } from "../../../src/base/metrics/runbooks.ts";
+import { unfoundedOutcomes } from "../fuzz/combinations/step-effects.ts";
+import { clusterOf } from "../scenarios.ts";
+import { stretchedEtcd } from "./stretched-etcd.ts";
 
 const WEB = "deployment/default/web";
 const A = { centre: "a" };

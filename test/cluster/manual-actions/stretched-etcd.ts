@@ -1,5 +1,5 @@
-import type { ScenarioModel } from "../../../src/cluster/model/model.js";
-import { compiledOf } from "../scenarios.js";
+import type { ScenarioModel } from "../../../src/cluster/model/model.ts";
+import { compiledOf } from "../scenarios.ts";
 
 /** Returns five minutes of a cluster with the centres `a` and `b` in the site `city`, and `far`. It runs `web`. */
 export function stretchedEtcd(fields: object, members: object = { a: 1, b: 1, far: 1 }): ScenarioModel {

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { MINUTE } from "../../../src/base/units/time.js";
-import { TriggerCauses } from "../../../src/cluster/manual-actions/trigger-causes.js";
-import type { ActorModel } from "../../../src/cluster/model/manual-actions.js";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import { TriggerCauses } from "../../../src/cluster/manual-actions/trigger-causes.ts";
+import type { ActorModel } from "../../../src/cluster/model/manual-actions.ts";
 
 const TRIGGERS = {
   serviceDown: { kind: "outage", state: { kind: "serviceDown", namespace: "shop", name: "web" }, forUs: 0 },

@@ -14,8 +14,8 @@ import {
   probabilityAbove,
   probabilityOf,
   sum,
-} from "../../../src/cluster/network/rules/durations.js";
-import { RandomStreams } from "../../../src/engine/random.js";
+} from "../../../src/cluster/network/rules/durations.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
 
 /** The same seed gives the same expression. Its times range from 10 µs to 100 s. */
 function randomDurations(seed: number, exponentialOf: typeof exponential): Durations {

@@ -1,14 +1,14 @@
 /** What the results and the summary say about a failed link, with and without routing. */
 import { afterAll, describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { playbackEvents } from "../../../src/report/playback/moments.js";
-import { playbackOf } from "../../../src/report/playback/playback.js";
-import { Workspace } from "../../app/cli/harness.js";
-import { WEB_MANIFEST } from "../../scenario/support.js";
-import { summaryOfRun } from "../fuzz/combinations/properties.js";
-import { compiledOf } from "../scenarios.js";
-import { linkDown, scenarioText, TRIANGLE } from "./support.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { playbackEvents } from "../../../src/report/playback/moments.ts";
+import { playbackOf } from "../../../src/report/playback/playback.ts";
+import { Workspace } from "../../app/cli/harness.ts";
+import { WEB_MANIFEST } from "../../scenario/support.ts";
+import { summaryOfRun } from "../fuzz/combinations/properties.ts";
+import { compiledOf } from "../scenarios.ts";
+import { linkDown, scenarioText, TRIANGLE } from "./support.ts";
 
 const DATABASE = `apiVersion: apps/v1
 kind: StatefulSet

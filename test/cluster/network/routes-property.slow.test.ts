@@ -1,8 +1,8 @@
 /** Compares the routes after random failures with an exhaustive search. */
 import assert from "node:assert/strict";
 import { it } from "vitest";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { linkDown, routed } from "./support.js";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { linkDown, routed } from "./support.ts";
 
 /** `npm run nightly` raises the number. */
 const SEEDS = Number(process.env.SEATRIAL_CASES ?? 24);

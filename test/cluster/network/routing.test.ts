@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
+import { SECOND } from "../../../src/base/units/time.ts";
 import {
   carrierLossUs,
   longestReroutingUs,
   reconnectionUs,
   silentFailureUs,
-} from "../../../src/cluster/network/convergence.js";
-import { linkDown, routed, TRIANGLE } from "./support.js";
+} from "../../../src/cluster/network/convergence.ts";
+import { linkDown, routed, TRIANGLE } from "./support.ts";
 
 const IN_5S = { convergence: "5s" };
 // On a-b, TCP retransmits after 0.208 s × 2^k: 3.328 s, 6.656 s and so on.

@@ -1,6 +1,6 @@
 /** Small routed networks, which run without nodes and with a managed control plane unless a test adds its own. */
-import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
-import { clusterOf, compiledOf } from "../scenarios.js";
+import { MILLISECOND, SECOND } from "../../../src/base/units/time.ts";
+import { clusterOf, compiledOf } from "../scenarios.ts";
 
 export const TRIANGLE = {
   sites: [{ name: "site", centres: [{ name: "a" }, { name: "b" }, { name: "c" }] }],

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
-import { fixed } from "../../../src/cluster/network/rules/durations.js";
-import { failureProbability, successAfter } from "../../../src/cluster/network/rules/outcome.js";
-import { exchange, type Transport, withReconnects } from "../../../src/cluster/network/rules/transport.js";
+import { MILLISECOND, SECOND } from "../../../src/base/units/time.ts";
+import { fixed } from "../../../src/cluster/network/rules/durations.ts";
+import { failureProbability, successAfter } from "../../../src/cluster/network/rules/outcome.ts";
+import { exchange, type Transport, withReconnects } from "../../../src/cluster/network/rules/transport.ts";
 
 function over(transport: Transport, loss: number, oneWayMs = 5) {
   const direction = { delays: fixed(oneWayMs * MILLISECOND), loss };

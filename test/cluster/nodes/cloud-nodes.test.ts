@@ -1,7 +1,7 @@
 /** Tests terminated, reclaimed, deleted and upgraded cloud nodes. Every run checks the invariants. */
 import { describe, expect, it } from "vitest";
-import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { clusterOf, compiledOf } from "../scenarios.js";
+import { MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import { clusterOf, compiledOf } from "../scenarios.ts";
 
 const MANIFESTS = `
 apiVersion: apps/v1

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import { retryWaitUs } from "../../../src/cluster/api-servers/retry-backoff.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { NodeHarness } from "../node-harness.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { retryWaitUs } from "../../../src/cluster/api-servers/retry-backoff.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { NodeHarness } from "../node-harness.ts";
 
 const RENEW_US = 10 * SECOND;
 

@@ -3,8 +3,8 @@
  * every node in every monitor period and skips no timer tick.
  */
 import { describe, expect, it } from "vitest";
-import { type CounterBasedStream, RandomStreams } from "../../../src/engine/random.js";
-import { NodeHarness } from "../node-harness.js";
+import { type CounterBasedStream, RandomStreams } from "../../../src/engine/random.ts";
+import { NodeHarness } from "../node-harness.ts";
 
 const END = 1_500;
 /** `npm run nightly` raises the number. */

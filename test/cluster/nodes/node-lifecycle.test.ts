@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
-import { NoScheduleWorkers } from "../../../src/cluster/nodes/no-schedule-workers.js";
-import { constant, NodeHarness, tolerations } from "../node-harness.js";
+import { MILLISECOND, SECOND } from "../../../src/base/units/time.ts";
+import { NoScheduleWorkers } from "../../../src/cluster/nodes/no-schedule-workers.ts";
+import { constant, NodeHarness, tolerations } from "../node-harness.ts";
 
 const UNREACHABLE_SCHEDULE = "node.kubernetes.io/unreachable:NoSchedule";
 const UNREACHABLE_EXECUTE = "node.kubernetes.io/unreachable:NoExecute";

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import type { Taint, Toleration } from "../../../src/kube/api/tolerations.js";
-import { toleratedUs } from "../../../src/kube/rules/taint-eviction.js";
-import { NodeHarness, tolerations } from "../node-harness.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import type { Taint, Toleration } from "../../../src/kube/api/tolerations.ts";
+import { toleratedUs } from "../../../src/kube/rules/taint-eviction.ts";
+import { NodeHarness, tolerations } from "../node-harness.ts";
 
 const MAINTENANCE: Taint = { key: "maintenance", value: "", effect: "NoExecute" };
 

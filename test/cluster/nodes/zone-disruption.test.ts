@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import { EvictionBucket, EvictionQueue } from "../../../src/cluster/nodes/eviction-queue.js";
-import { disruptionChange, type ZoneState, zoneState } from "../../../src/cluster/nodes/zone-disruption.js";
-import { run } from "../requests/runs.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { EvictionBucket, EvictionQueue } from "../../../src/cluster/nodes/eviction-queue.ts";
+import { disruptionChange, type ZoneState, zoneState } from "../../../src/cluster/nodes/zone-disruption.ts";
+import { run } from "../requests/runs.ts";
 
 describe("the state of a zone", () => {
   it.each([

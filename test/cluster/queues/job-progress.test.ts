@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import { isActive } from "../../../src/cluster/controllers/pods.js";
-import { JobReadiness } from "../../../src/cluster/queues/job-progress.js";
-import type { JobRecord } from "../../../src/cluster/store/records.js";
-import { Harness, job } from "../workload-harness.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { isActive } from "../../../src/cluster/controllers/pods.ts";
+import { JobReadiness } from "../../../src/cluster/queues/job-progress.ts";
+import type { JobRecord } from "../../../src/cluster/store/records.ts";
+import { Harness, job } from "../workload-harness.ts";
 
 /** The reference implementation scans all pods. */
 function arePodsReady({ pods, parallelism, completions, succeeded }: JobRecord): boolean {

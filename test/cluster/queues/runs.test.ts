@@ -1,13 +1,13 @@
 /** Tests Kueue and gangs in whole runs, on schedules that can be worked out by hand. Each node has 4 cores. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import type { Replication } from "../../../src/base/metrics/replication.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { objectsAt } from "../../../src/cluster/store/objects-at.js";
-import { admitWorkloads } from "../../../src/placement/queues.js";
-import { summaryOfRun } from "../fuzz/combinations/properties.js";
-import { compiledOf } from "../scenarios.js";
-import { configuration, flavor, gang, job, queue, RECLAIMING, template } from "./support.js";
+import { present } from "../../../src/base/assert.ts";
+import type { Replication } from "../../../src/base/metrics/replication.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { objectsAt } from "../../../src/cluster/store/objects-at.ts";
+import { admitWorkloads } from "../../../src/placement/queues.ts";
+import { summaryOfRun } from "../fuzz/combinations/properties.ts";
+import { compiledOf } from "../scenarios.ts";
+import { configuration, flavor, gang, job, queue, RECLAIMING, template } from "./support.ts";
 
 interface Setup {
   /** The number of nodes in the zones a and b. */

@@ -1,11 +1,11 @@
 /** A tenth of the requests to `web` need `db`, and so do some of the probes of `web`. */
 
 import { describe, expect, it } from "vitest";
-import type { Replication } from "../../../src/base/metrics/replication.js";
-import { SECOND } from "../../../src/base/units/time.js";
-import { rankCauses } from "../../../src/report/causes.js";
-import { expectRefusal } from "../refusal.js";
-import { app, type Parts, READINESS, run, totalsOf } from "./runs.js";
+import type { Replication } from "../../../src/base/metrics/replication.ts";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { rankCauses } from "../../../src/report/causes.ts";
+import { expectRefusal } from "../refusal.ts";
+import { app, type Parts, READINESS, run, totalsOf } from "./runs.ts";
 
 const probe = (kind: string): string => `${kind}Probe: { httpGet: { path: /, port: 80 }, periodSeconds: 5 }`;
 const ALL_PROBES = [READINESS, probe("liveness"), probe("startup")].join(", ");

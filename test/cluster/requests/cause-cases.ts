@@ -1,8 +1,8 @@
 /** The parts of scenarios that provoke one kind of harm, and the check that its cause ranks first. */
 import { expect } from "vitest";
-import type { CauseKindName } from "../../../src/base/metrics/cause-kinds.js";
-import { type RankedCause, rankCauses } from "../../../src/report/causes.js";
-import { type Parts, run } from "./runs.js";
+import type { CauseKindName } from "../../../src/base/metrics/cause-kinds.ts";
+import { type RankedCause, rankCauses } from "../../../src/report/causes.ts";
+import { type Parts, run } from "./runs.ts";
 
 export const LIVENESS = "livenessProbe: { httpGet: { path: /, port: 80 }, periodSeconds: 5 }";
 export const SLOW_START = "kubelet: { readiness: 40s }";

@@ -1,6 +1,6 @@
 /** The causes that need a load model, a longer run or the blame of a failure. causes.test.ts has the others. */
 import { describe, expect, it } from "vitest";
-import { rankCauses } from "../../../src/report/causes.js";
+import { rankCauses } from "../../../src/report/causes.ts";
 import {
   type CauseCase,
   DISK,
@@ -13,8 +13,8 @@ import {
   SLOW_START,
   WEB,
   WEB_NODE,
-} from "./cause-cases.js";
-import { app, READINESS, run } from "./runs.js";
+} from "./cause-cases.ts";
+import { app, READINESS, run } from "./runs.ts";
 
 const LOAD = "load: [{ of: deployment/default/web, cpu: 10ms, queue: 20 }]";
 const UNBOUNDED_LOAD = "load: [{ of: deployment/default/web, cpu: 10ms }]";

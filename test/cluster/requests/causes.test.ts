@@ -12,8 +12,8 @@ import {
   SLOW_START,
   WEB,
   WEB_NODE,
-} from "./cause-cases.js";
-import { app, READINESS } from "./runs.js";
+} from "./cause-cases.ts";
+import { app, READINESS } from "./runs.ts";
 
 const ONE = app("web", { replicas: 1 });
 

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import type { ApplicationModel } from "../../../src/cluster/applications/rules/model.js";
-import { commitFacts } from "../../../src/cluster/requests/commit-facts.js";
-import { DB, modelWith, type Partly, partly, podRecord, WEB } from "../../hand-made.js";
+import type { ApplicationModel } from "../../../src/cluster/applications/rules/model.ts";
+import { commitFacts } from "../../../src/cluster/requests/commit-facts.ts";
+import { DB, modelWith, type Partly, partly, podRecord, WEB } from "../../hand-made.ts";
 
 /** Each centre has a member, and the primary in a has waited for b. `slow` lists pairs of centres. */
 function factsOf(

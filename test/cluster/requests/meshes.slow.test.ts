@@ -1,8 +1,8 @@
 /** `web` has three pods, one on each node, and gets 50 requests per second. */
 import { describe, expect, it } from "vitest";
-import { ejectedCount } from "../../../src/cluster/entry-points/rules/passive.js";
-import { rankCauses } from "../../../src/report/causes.js";
-import { app, type Parts, READINESS, run, totalsOf } from "./runs.js";
+import { ejectedCount } from "../../../src/cluster/entry-points/rules/passive.ts";
+import { rankCauses } from "../../../src/report/causes.ts";
+import { app, type Parts, READINESS, run, totalsOf } from "./runs.ts";
 
 const namespace = (metadata: string): string =>
   `{ apiVersion: v1, kind: Namespace, metadata: { name: default, ${metadata} } }`;

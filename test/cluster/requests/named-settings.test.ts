@@ -1,11 +1,11 @@
 /** A cause names the setting that the manifest has, and not only the one that follows from it. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { impliedPullText } from "../../../src/kube/api/containers.js";
-import { isWorkload } from "../../../src/kube/rules/workload-kinds.js";
-import { app, company } from "../../outages/company.js";
-import { object } from "../../scenario/evidence/objects.js";
+import { present } from "../../../src/base/assert.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { impliedPullText } from "../../../src/kube/api/containers.ts";
+import { isWorkload } from "../../../src/kube/rules/workload-kinds.ts";
+import { app, company } from "../../outages/company.ts";
+import { object } from "../../scenario/evidence/objects.ts";
 
 describe("a NetworkPolicy that allows DNS only over TCP", () => {
   it("is blamed with the port that it lacks", () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { app, type Parts, run, totalsOf } from "./runs.js";
+import { MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import { app, type Parts, run, totalsOf } from "./runs.ts";
 
 const PUBLISHING = "publishNotReadyAddresses: true";
 const NODE_LOST: Parts = {

@@ -1,9 +1,9 @@
 /** Ordinary faulty designs must fail for their own reason, and similar sound ones must not. */
 import { describe, expect, it } from "vitest";
-import type { Replication } from "../../../src/base/metrics/replication.js";
-import { wasDownBefore } from "../../../src/outages/recovery-time.js";
-import { rankCauses } from "../../../src/report/causes.js";
-import { app, run, totalsOf } from "./runs.js";
+import type { Replication } from "../../../src/base/metrics/replication.ts";
+import { wasDownBefore } from "../../../src/outages/recovery-time.ts";
+import { rankCauses } from "../../../src/report/causes.ts";
+import { app, run, totalsOf } from "./runs.ts";
 
 const WEB = "deployment/default/web";
 const MANAGED = "controlPlane: { managed: true }";

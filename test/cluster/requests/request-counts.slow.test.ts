@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import { conditionSentences } from "../../../src/report/condition-sentences.js";
-import { app, run, totalsOf } from "./runs.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { conditionSentences } from "../../../src/report/condition-sentences.ts";
+import { app, run, totalsOf } from "./runs.ts";
 
 const LOAD = "load: [{ of: deployment/default/web, cpu: 10ms }]";
 const NODE_LOSS = "failures: [{ kind: power, scope: { nodeOf: deployment/default/web }, at: 2m }]";

@@ -1,8 +1,8 @@
 /** Runs small scenarios around one Service, `default/web`, and checks that their request counts agree. */
 import { expect } from "vitest";
-import type { Replication } from "../../../src/base/metrics/replication.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { compiledOf } from "../scenarios.js";
+import type { Replication } from "../../../src/base/metrics/replication.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { compiledOf } from "../scenarios.ts";
 
 export const READINESS = "readinessProbe: { httpGet: { path: /, port: 80 }, periodSeconds: 5 }";
 

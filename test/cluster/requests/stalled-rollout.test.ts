@@ -1,7 +1,7 @@
 /** A rollout of a version that fails its readiness probe begins at 2m, and then the last healthy pod is taken. */
 import { expect, it } from "vitest";
-import { rankCauses } from "../../../src/report/causes.js";
-import { type App, app, run } from "./runs.js";
+import { rankCauses } from "../../../src/report/causes.ts";
+import { type App, app, run } from "./runs.ts";
 
 const NO_SURGE = { deployment: "strategy: { rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } }" };
 

@@ -1,7 +1,7 @@
 /** Compares long runs with random failures against closed-form availability. */
 import { describe, expect, it } from "vitest";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { compiledOf } from "../scenarios.js";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { compiledOf } from "../scenarios.ts";
 
 const DAYS = 3;
 const RUNS = [0, 1, 2, 3];

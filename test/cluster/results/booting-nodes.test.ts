@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { compiledOf } from "../scenarios.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { compiledOf } from "../scenarios.ts";
 
 it("does not call a node healthy if a slow monitor pass reaches it while it is still booting", () => {
   const pool = '[{ name: w, count: 30, allocatable: { cpu: "4", memory: 8Gi } }]';

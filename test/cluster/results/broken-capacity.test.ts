@@ -1,7 +1,7 @@
 /** A node fails at 4m. The pods have no readiness probe, so those of a broken version are Ready. */
 import { describe, expect, it } from "vitest";
-import { MINUTE } from "../../../src/base/units/time.js";
-import { app, run } from "../requests/runs.js";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import { app, run } from "../requests/runs.ts";
 
 describe.each([
   ["replaces a lost pod", "5m", ""],

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { fittingFraction } from "../../../src/base/metrics/remaining-capacity.js";
+import { fittingFraction } from "../../../src/base/metrics/remaining-capacity.ts";
 import {
   capacityFit,
   type FreeNode,
   type WorkloadDemand,
-} from "../../../src/cluster/results/capacity-fit.js";
-import type { Toleration } from "../../../src/kube/api/tolerations.js";
-import { partly } from "../../hand-made.js";
+} from "../../../src/cluster/results/capacity-fit.ts";
+import type { Toleration } from "../../../src/kube/api/tolerations.ts";
+import { partly } from "../../hand-made.ts";
 
 const GIB = 2 ** 30;
 

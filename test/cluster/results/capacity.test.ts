@@ -1,12 +1,12 @@
 /** Tests the time to full capacity, the missing pods and utilisation when the size of a workload or a cluster changes. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import type { Replication } from "../../../src/base/metrics/replication.js";
-import { SECOND } from "../../../src/base/units/time.js";
-import { resultViolations } from "../../../src/cluster/invariants/result-invariants.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { Draft, HORIZON_SECONDS, WEB } from "../fuzz/combinations/draft.js";
-import { compiledOf } from "../scenarios.js";
+import { present } from "../../../src/base/assert.ts";
+import type { Replication } from "../../../src/base/metrics/replication.ts";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { resultViolations } from "../../../src/cluster/invariants/result-invariants.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { Draft, HORIZON_SECONDS, WEB } from "../fuzz/combinations/draft.ts";
+import { compiledOf } from "../scenarios.ts";
 
 /** Runs a cluster of one centre with four nodes, and with one pod of web on each, after `edit` has changed it. */
 function runOf(edit: (draft: Draft) => void): Replication {

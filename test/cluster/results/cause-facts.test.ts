@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
-import type { CauseRow } from "../../../src/base/metrics/causes.js";
-import type { Model } from "../../../src/cluster/model/model.js";
-import { withFacts } from "../../../src/cluster/results/cause-facts.js";
-import type { PodRecord } from "../../../src/cluster/store/records.js";
-import type { ClusterStore } from "../../../src/cluster/store/store.js";
-import { causeRow, modelWith, type Partly, partly, podRecord, seconds } from "../../hand-made.js";
+import type { CauseRow } from "../../../src/base/metrics/causes.ts";
+import type { Model } from "../../../src/cluster/model/model.ts";
+import { withFacts } from "../../../src/cluster/results/cause-facts.ts";
+import type { PodRecord } from "../../../src/cluster/store/records.ts";
+import type { ClusterStore } from "../../../src/cluster/store/store.ts";
+import { causeRow, modelWith, type Partly, partly, podRecord, seconds } from "../../hand-made.ts";
 
 /** Requests fail from 100s to 200s. The pods of revision 2 are broken. */
 function factsOf(row: Partial<CauseRow>, pods: readonly PodRecord[], model: Partly<Model> = {}) {

@@ -3,11 +3,11 @@
  * CronJob runs, preempted pods, and pods that run twice.
  */
 import { describe, expect, it } from "vitest";
-import type { ConditionRow } from "../../../src/base/metrics/conditions.js";
-import type { Replication } from "../../../src/base/metrics/replication.js";
-import { MINUTE } from "../../../src/base/units/time.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { compiledOf } from "../scenarios.js";
+import type { ConditionRow } from "../../../src/base/metrics/conditions.ts";
+import type { Replication } from "../../../src/base/metrics/replication.ts";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { compiledOf } from "../scenarios.ts";
 
 const CRON = `
 apiVersion: batch/v1

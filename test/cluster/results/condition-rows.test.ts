@@ -1,30 +1,30 @@
 /** Tests the rules behind the rows of conditions.csv on hand-made final states. The run ends at 1000s. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import type { ConditionRow } from "../../../src/base/metrics/conditions.js";
-import type { Model } from "../../../src/cluster/model/model.js";
-import { CapacityHolders } from "../../../src/cluster/results/capacity-holders.js";
-import { Conditions } from "../../../src/cluster/results/conditions.js";
-import { waitingPodRows } from "../../../src/cluster/results/conditions-pods.js";
-import { earlyStopRows, failingServiceRows } from "../../../src/cluster/results/conditions-users.js";
-import { failedJobRows } from "../../../src/cluster/results/failed-jobs.js";
-import type { ActiveFailure, FailedNodes } from "../../../src/cluster/results/failed-nodes.js";
-import { missedRunRows } from "../../../src/cluster/results/missed-runs.js";
-import { preemptionRows } from "../../../src/cluster/results/preemptions.js";
-import { SplitBrains } from "../../../src/cluster/results/split-brains.js";
-import { unprobedRows } from "../../../src/cluster/results/unprobed.js";
+import { present } from "../../../src/base/assert.ts";
+import type { ConditionRow } from "../../../src/base/metrics/conditions.ts";
+import type { Model } from "../../../src/cluster/model/model.ts";
+import { CapacityHolders } from "../../../src/cluster/results/capacity-holders.ts";
+import { Conditions } from "../../../src/cluster/results/conditions.ts";
+import { waitingPodRows } from "../../../src/cluster/results/conditions-pods.ts";
+import { earlyStopRows, failingServiceRows } from "../../../src/cluster/results/conditions-users.ts";
+import { failedJobRows } from "../../../src/cluster/results/failed-jobs.ts";
+import type { ActiveFailure, FailedNodes } from "../../../src/cluster/results/failed-nodes.ts";
+import { missedRunRows } from "../../../src/cluster/results/missed-runs.ts";
+import { preemptionRows } from "../../../src/cluster/results/preemptions.ts";
+import { SplitBrains } from "../../../src/cluster/results/split-brains.ts";
+import { unprobedRows } from "../../../src/cluster/results/unprobed.ts";
 import {
   blockedJobRows,
   delayedReplacementRows,
   formatNames,
-} from "../../../src/cluster/results/waiting-owners.js";
+} from "../../../src/cluster/results/waiting-owners.ts";
 import type {
   JobRecord,
   NodeRecord,
   PodRecord,
   StatefulSetRecord,
-} from "../../../src/cluster/store/records.js";
-import type { ClusterStore } from "../../../src/cluster/store/store.js";
+} from "../../../src/cluster/store/records.ts";
+import type { ClusterStore } from "../../../src/cluster/store/store.ts";
 import {
   CONTROL_PLANE,
   causeRow,
@@ -41,7 +41,7 @@ import {
   successHistory,
   TOPOLOGY,
   WEB,
-} from "../../hand-made.js";
+} from "../../hand-made.ts";
 
 /** The nodes in `lost` are not Ready. */
 function storeOf(

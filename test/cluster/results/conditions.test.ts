@@ -3,10 +3,10 @@
  * drain, with its period and cause. Each test provokes a known problem in a small scenario.
  */
 import { describe, expect, it } from "vitest";
-import type { ConditionRow } from "../../../src/base/metrics/conditions.js";
-import { SECOND } from "../../../src/base/units/time.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { compiledOf } from "../scenarios.js";
+import type { ConditionRow } from "../../../src/base/metrics/conditions.ts";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { compiledOf } from "../scenarios.ts";
 
 interface Parts {
   readonly centres?: string;

@@ -3,8 +3,8 @@
  * arrive at a constant rate.
  */
 import { describe, expect, it } from "vitest";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { compiledOf } from "../scenarios.js";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { compiledOf } from "../scenarios.ts";
 
 const NODES = 'nodePools: [{ name: w, count: 1, allocatable: { cpu: "4", memory: 8Gi } }]';
 

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { CentreStore } from "../../../src/cluster/applications/centre-store.js";
-import { LinkShares } from "../../../src/cluster/applications/link-shares.js";
-import type { ClusterCore } from "../../../src/cluster/core.js";
-import { centreStoresOf, type DataCopyModel, type DataModel } from "../../../src/cluster/model/data.js";
-import { DataItems } from "../../../src/cluster/results/data-items.js";
-import { partly, seconds, TOPOLOGY, valuesOf } from "../../hand-made.js";
-import { threeCentresScenario, unstartedCluster } from "../scenarios.js";
+import { CentreStore } from "../../../src/cluster/applications/centre-store.ts";
+import { LinkShares } from "../../../src/cluster/applications/link-shares.ts";
+import type { ClusterCore } from "../../../src/cluster/core.ts";
+import { centreStoresOf, type DataCopyModel, type DataModel } from "../../../src/cluster/model/data.ts";
+import { DataItems } from "../../../src/cluster/results/data-items.ts";
+import { partly, seconds, TOPOLOGY, valuesOf } from "../../hand-made.ts";
+import { threeCentresScenario, unstartedCluster } from "../scenarios.ts";
 
 /** At this second, exactly these centres have no power, and these cannot be reached. */
 type Change = readonly [at: number, down: readonly number[], unreachable?: readonly number[]];

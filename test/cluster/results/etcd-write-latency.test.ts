@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { run } from "../requests/runs.js";
+import { run } from "../requests/runs.ts";
 
 function latencyMs(members: string, named = "primary: { metric: etcdWriteLatency }"): number | undefined {
   const { metrics } = run({

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { MINUTE } from "../../../src/base/units/time.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { summaryOf } from "../../../src/report/summary/summary.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { inputOf } from "../../report/hand-made-runs.js";
-import { memory, messages } from "../../scenario/support.js";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { summaryOf } from "../../../src/report/summary/summary.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import { inputOf } from "../../report/hand-made-runs.ts";
+import { memory, messages } from "../../scenario/support.ts";
 
 const jobSpec = (fields: string): string =>
   `{ parallelism: 3, completions: 3, ${fields}, template: { spec: { restartPolicy: Never, containers: [{ name: c, image: work }] } } }`;

@@ -1,14 +1,14 @@
 import { expect, it } from "vitest";
-import { outcomeJsonOf, withStoredRtos } from "../../../src/assessment/choice/variants/stored-outcomes.js";
-import { recoveryTable } from "../../../src/assessment/judgement/recovery-table.js";
-import { present } from "../../../src/base/assert.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { objectiveContext } from "../../../src/experiments/runner/objective-context.js";
-import { evaluateObjectives } from "../../../src/experiments/runner/objectives.js";
-import { summarise } from "../../../src/experiments/statistics/summary.js";
-import { trialFactsOf } from "../../../src/outages/trial-facts.js";
-import { twoSites } from "../manual-actions/runbook-support.js";
-import { compiledOf } from "../scenarios.js";
+import { outcomeJsonOf, withStoredRtos } from "../../../src/assessment/choice/variants/stored-outcomes.ts";
+import { recoveryTable } from "../../../src/assessment/judgement/recovery-table.ts";
+import { present } from "../../../src/base/assert.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { objectiveContext } from "../../../src/experiments/runner/objective-context.ts";
+import { evaluateObjectives } from "../../../src/experiments/runner/objectives.ts";
+import { summarise } from "../../../src/experiments/statistics/summary.ts";
+import { trialFactsOf } from "../../../src/outages/trial-facts.ts";
+import { twoSites } from "../manual-actions/runbook-support.ts";
+import { compiledOf } from "../scenarios.ts";
 
 /** `web` has a pod in a and one in b. The loss of a fails half of the requests for about a minute, and that of both all of them. */
 function runOf(secondAt: string) {

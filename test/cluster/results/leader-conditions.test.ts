@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import type { FailureKindName } from "../../../src/base/failures/failure-kinds.js";
-import type { FailureTarget } from "../../../src/base/failures/targets.js";
+import type { FailureKindName } from "../../../src/base/failures/failure-kinds.ts";
+import type { FailureTarget } from "../../../src/base/failures/targets.ts";
 import {
   lostProcessRows,
   whyComponentHasNoLeader,
   whyEtcdHasNoLeader,
-} from "../../../src/cluster/results/conditions-leaders.js";
-import type { ActiveFailure } from "../../../src/cluster/results/failed-nodes.js";
-import { LeaderGaps } from "../../../src/cluster/results/leader-gaps.js";
-import { CONTROL_PLANE, conditionRow, failureModel, modelWith, seconds } from "../../hand-made.js";
+} from "../../../src/cluster/results/conditions-leaders.ts";
+import type { ActiveFailure } from "../../../src/cluster/results/failed-nodes.ts";
+import { LeaderGaps } from "../../../src/cluster/results/leader-gaps.ts";
+import { CONTROL_PLANE, conditionRow, failureModel, modelWith, seconds } from "../../hand-made.ts";
 
 const active = (kind: FailureKindName, targets: FailureTarget[], atUs = 0): ActiveFailure => ({
   model: failureModel(kind, targets),

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import type { ConditionRow } from "../../../src/base/metrics/conditions.js";
-import { measurement } from "../../../src/base/metrics/metric-table.js";
-import type { Model } from "../../../src/cluster/model/model.js";
-import { withLossesByFailure } from "../../../src/cluster/results/losses-in-turn.js";
-import { DB, failureRow, partly, seconds } from "../../hand-made.js";
+import type { ConditionRow } from "../../../src/base/metrics/conditions.ts";
+import { measurement } from "../../../src/base/metrics/metric-table.ts";
+import type { Model } from "../../../src/cluster/model/model.ts";
+import { withLossesByFailure } from "../../../src/cluster/results/losses-in-turn.ts";
+import { DB, failureRow, partly, seconds } from "../../hand-made.ts";
 
 const lossAt = (at: number, amount: number) =>
   partly<ConditionRow>({ of: DB, condition: "dataLost", amount, fromUs: seconds(at), untilUs: null });

@@ -5,15 +5,15 @@
 
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { CAUSES, CONDITIONS } from "../../../src/base/metrics/conditions.js";
-import { METRICS } from "../../../src/base/metrics/metric-table.js";
-import { CAPACITY_STAGES, USER_STAGES } from "../../../src/base/metrics/recovery-breakdown.js";
-import { parseSubject } from "../../../src/base/metrics/subject.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { fileSource } from "../../../src/kube/read/files.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { subjectPrefixes } from "../../../src/scenario/objectives.js";
-import { outputReference } from "../../docs/pages.js";
+import { CAUSES, CONDITIONS } from "../../../src/base/metrics/conditions.ts";
+import { METRICS } from "../../../src/base/metrics/metric-table.ts";
+import { CAPACITY_STAGES, USER_STAGES } from "../../../src/base/metrics/recovery-breakdown.ts";
+import { parseSubject } from "../../../src/base/metrics/subject.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { fileSource } from "../../../src/kube/read/files.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import { subjectPrefixes } from "../../../src/scenario/objectives.ts";
+import { outputReference } from "../../docs/pages.ts";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 const page = outputReference();

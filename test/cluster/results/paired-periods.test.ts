@@ -1,6 +1,6 @@
 /** Measures an outage from 100s to 150s in hand-made paired runs, up to 400s. */
 import { expect, it } from "vitest";
-import { quorumOutage, serviceOutage } from "../../../src/cluster/results/paired-periods.js";
+import { quorumOutage, serviceOutage } from "../../../src/cluster/results/paired-periods.ts";
 import {
   conditionRow,
   DB,
@@ -11,7 +11,7 @@ import {
   seconds,
   successHistory,
   WEB,
-} from "../../hand-made.js";
+} from "../../hand-made.ts";
 
 it.each<[[number, number][], number, boolean]>([
   [[[170, 0.495]], 70, false],

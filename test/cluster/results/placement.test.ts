@@ -1,17 +1,17 @@
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import type { CauseFacts, PlacementCause } from "../../../src/base/metrics/cause-facts.js";
-import type { CauseRow } from "../../../src/base/metrics/causes.js";
-import type { Model } from "../../../src/cluster/model/model.js";
-import { withFacts } from "../../../src/cluster/results/cause-facts.js";
-import { type ConstrainedPod, Placements } from "../../../src/cluster/results/placement.js";
-import type { PodRecord } from "../../../src/cluster/store/records.js";
-import type { ClusterStore } from "../../../src/cluster/store/store.js";
+import { present } from "../../../src/base/assert.ts";
+import type { CauseFacts, PlacementCause } from "../../../src/base/metrics/cause-facts.ts";
+import type { CauseRow } from "../../../src/base/metrics/causes.ts";
+import type { Model } from "../../../src/cluster/model/model.ts";
+import { withFacts } from "../../../src/cluster/results/cause-facts.ts";
+import { type ConstrainedPod, Placements } from "../../../src/cluster/results/placement.ts";
+import type { PodRecord } from "../../../src/cluster/store/records.ts";
+import type { ClusterStore } from "../../../src/cluster/store/store.ts";
 import {
   LABEL_HOSTNAME as HOST,
   type TopologyNode,
   LABEL_ZONE as ZONE,
-} from "../../../src/topology/topology.js";
+} from "../../../src/topology/topology.ts";
 import {
   causeRow,
   modelWith,
@@ -23,8 +23,8 @@ import {
   seconds,
   TOPOLOGY,
   WEB,
-} from "../../hand-made.js";
-import { objectOf, objectsOf } from "../../kube/helpers.js";
+} from "../../hand-made.ts";
+import { objectOf, objectsOf } from "../../kube/helpers.ts";
 
 const CONTAINERS = [
   { name: "c", image: "i", resources: { requests: { cpu: "2" }, limits: { "example.com/unknown": "1" } } },

@@ -1,12 +1,12 @@
 /** Tests the metrics of pods, jobs and nodes on hand-made records. The warm-up ends at 100s, and the run at 1000s. */
 import { describe, expect, it } from "vitest";
-import type { Model } from "../../../src/cluster/model/model.js";
-import { type JobOutcome, jobMetrics, jobOutcomes } from "../../../src/cluster/results/jobs.js";
-import { PodOutcomes } from "../../../src/cluster/results/recorder-pods.js";
-import { Usage } from "../../../src/cluster/results/usage.js";
-import { schedulingWaitMetrics, type Wait, waitHistograms } from "../../../src/cluster/results/waits.js";
-import type { JobRecord, NodeRecord, PodRecord } from "../../../src/cluster/store/records.js";
-import type { ClusterStore } from "../../../src/cluster/store/store.js";
+import type { Model } from "../../../src/cluster/model/model.ts";
+import { type JobOutcome, jobMetrics, jobOutcomes } from "../../../src/cluster/results/jobs.ts";
+import { PodOutcomes } from "../../../src/cluster/results/recorder-pods.ts";
+import { Usage } from "../../../src/cluster/results/usage.ts";
+import { schedulingWaitMetrics, type Wait, waitHistograms } from "../../../src/cluster/results/waits.ts";
+import type { JobRecord, NodeRecord, PodRecord } from "../../../src/cluster/store/records.ts";
+import type { ClusterStore } from "../../../src/cluster/store/store.ts";
 import {
   modelWith,
   type Partly,
@@ -16,8 +16,8 @@ import {
   seconds,
   TOPOLOGY,
   valuesOf,
-} from "../../hand-made.js";
-import { objectOf } from "../../kube/helpers.js";
+} from "../../hand-made.ts";
+import { objectOf } from "../../kube/helpers.ts";
 
 const warmedUp = (fields: Partly<Model> = {}): Model => modelWith({ warmUpUs: seconds(100), ...fields });
 const storeOf = (pods: PodRecord[], jobs: Partly<JobRecord>[] = []) => partly<ClusterStore>({ pods, jobs });

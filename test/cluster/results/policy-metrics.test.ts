@@ -1,9 +1,9 @@
 /** Tests the job and node metrics on schedules that can be worked out by hand. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import type { Replication } from "../../../src/base/metrics/replication.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { compiledOf } from "../scenarios.js";
+import { present } from "../../../src/base/assert.ts";
+import type { Replication } from "../../../src/base/metrics/replication.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { compiledOf } from "../scenarios.ts";
 
 function runOf(objects: readonly object[], nodes: number, more: object = {}): Replication {
   const pool = {

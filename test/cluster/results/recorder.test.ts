@@ -1,22 +1,22 @@
 /** Drives the recorder by hand. The warm-up ends at 100s, and the run at 1000s. */
 import { describe, expect, it } from "vitest";
-import type { PathChange } from "../../../src/cluster/entry-points/path-change.js";
-import type { ControlPlaneChanges } from "../../../src/cluster/playback/control-plane-changes.js";
-import type { PlaybackRecorder } from "../../../src/cluster/playback/playback-recorder.js";
-import type { PodLosses } from "../../../src/cluster/requests/pod-losses.js";
-import type { RequestCounts } from "../../../src/cluster/requests/request-counts.js";
-import type { Requests } from "../../../src/cluster/requests/requests.js";
-import { ClusterRecorder } from "../../../src/cluster/results/recorder.js";
-import { SuccessRates } from "../../../src/cluster/results/recorder-users.js";
+import type { PathChange } from "../../../src/cluster/entry-points/path-change.ts";
+import type { ControlPlaneChanges } from "../../../src/cluster/playback/control-plane-changes.ts";
+import type { PlaybackRecorder } from "../../../src/cluster/playback/playback-recorder.ts";
+import type { PodLosses } from "../../../src/cluster/requests/pod-losses.ts";
+import type { RequestCounts } from "../../../src/cluster/requests/request-counts.ts";
+import type { Requests } from "../../../src/cluster/requests/requests.ts";
+import { ClusterRecorder } from "../../../src/cluster/results/recorder.ts";
+import { SuccessRates } from "../../../src/cluster/results/recorder-users.ts";
 import type {
   DaemonSetRecord,
   NodeRecord,
   PodRecord,
   ReplicaSetRecord,
   ServiceRecord,
-} from "../../../src/cluster/store/records.js";
-import type { ClusterStore } from "../../../src/cluster/store/store.js";
-import type { ApiChange } from "../../../src/cluster/store/writes.js";
+} from "../../../src/cluster/store/records.ts";
+import type { ClusterStore } from "../../../src/cluster/store/store.ts";
+import type { ApiChange } from "../../../src/cluster/store/writes.ts";
 import {
   DB,
   failureModel,
@@ -30,8 +30,8 @@ import {
   TOPOLOGY,
   valuesOf,
   WEB,
-} from "../../hand-made.js";
-import { objectOf } from "../../kube/helpers.js";
+} from "../../hand-made.ts";
+import { objectOf } from "../../kube/helpers.ts";
 
 const { spec } = objectOf(
   "Pod",

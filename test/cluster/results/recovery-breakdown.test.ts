@@ -4,12 +4,12 @@
  */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { StageSpan } from "../../../src/base/metrics/recovery-breakdown.js";
-import type { FailureRow, Replication } from "../../../src/base/metrics/replication.js";
-import { SECOND } from "../../../src/base/units/time.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { nodePool, workloadOf } from "../../small-scenario.js";
-import { compiledOf, threeCentresScenario } from "../scenarios.js";
+import type { StageSpan } from "../../../src/base/metrics/recovery-breakdown.ts";
+import type { FailureRow, Replication } from "../../../src/base/metrics/replication.ts";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { nodePool, workloadOf } from "../../small-scenario.ts";
+import { compiledOf, threeCentresScenario } from "../scenarios.ts";
 
 function run({ model, policies }: ReturnType<typeof compiledOf>, replication = 0): Replication {
   const [policy] = policies;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { FailureRow } from "../../../src/base/metrics/replication.js";
-import { recoveryMetrics } from "../../../src/cluster/results/recovery-time.js";
-import { failureRow, modelWith, seconds, stagesAt, valuesOf, WEB } from "../../hand-made.js";
+import type { FailureRow } from "../../../src/base/metrics/replication.ts";
+import { recoveryMetrics } from "../../../src/cluster/results/recovery-time.ts";
+import { failureRow, modelWith, seconds, stagesAt, valuesOf, WEB } from "../../hand-made.ts";
 
 const { horizonUs } = modelWith();
 

@@ -1,13 +1,13 @@
 /** Drives the recovery accounting by hand. The fault is at 100s, and the expected times are in seconds after it. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import type { FailureKindName } from "../../../src/base/failures/failure-kinds.js";
-import type { StageSpan } from "../../../src/base/metrics/recovery-breakdown.js";
-import type { FailureRow } from "../../../src/base/metrics/replication.js";
-import type { PathChange } from "../../../src/cluster/entry-points/path-change.js";
-import { RecoveryTracker } from "../../../src/cluster/results/recovery.js";
-import { type FaultTimes, RecoveryCauses } from "../../../src/cluster/results/recovery-causes.js";
-import { shortfallOf } from "../../../src/cluster/results/shortfall.js";
+import { present } from "../../../src/base/assert.ts";
+import type { FailureKindName } from "../../../src/base/failures/failure-kinds.ts";
+import type { StageSpan } from "../../../src/base/metrics/recovery-breakdown.ts";
+import type { FailureRow } from "../../../src/base/metrics/replication.ts";
+import type { PathChange } from "../../../src/cluster/entry-points/path-change.ts";
+import { RecoveryTracker } from "../../../src/cluster/results/recovery.ts";
+import { type FaultTimes, RecoveryCauses } from "../../../src/cluster/results/recovery-causes.ts";
+import { shortfallOf } from "../../../src/cluster/results/shortfall.ts";
 import type {
   DaemonSetRecord,
   DeploymentRecord,
@@ -18,9 +18,9 @@ import type {
   ReplicaSetRecord,
   ServiceRecord,
   StatefulSetRecord,
-} from "../../../src/cluster/store/records.js";
-import type { ClusterStore } from "../../../src/cluster/store/store.js";
-import type { SuccessRateCause } from "../../../src/cluster/traffic/traffic.js";
+} from "../../../src/cluster/store/records.ts";
+import type { ClusterStore } from "../../../src/cluster/store/store.ts";
+import type { SuccessRateCause } from "../../../src/cluster/traffic/traffic.ts";
 import {
   failureModel,
   modelWith,
@@ -32,7 +32,7 @@ import {
   seconds,
   successHistory,
   WEB,
-} from "../../hand-made.js";
+} from "../../hand-made.ts";
 
 const plus = (time: number): number => seconds(100 + time);
 const spansText = (spans: readonly StageSpan[] = []): string =>

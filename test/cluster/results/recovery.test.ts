@@ -4,11 +4,11 @@
  * a lower bound.
  */
 import { describe, expect, it } from "vitest";
-import type { FailureRow, Replication } from "../../../src/base/metrics/replication.js";
-import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { recoveryMetrics } from "../../../src/cluster/results/recovery-time.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { compiledOf, threeCentresScenario } from "../scenarios.js";
+import type { FailureRow, Replication } from "../../../src/base/metrics/replication.ts";
+import { MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import { recoveryMetrics } from "../../../src/cluster/results/recovery-time.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { compiledOf, threeCentresScenario } from "../scenarios.ts";
 
 const WEB = "deployment/shop/web";
 

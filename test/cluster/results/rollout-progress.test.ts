@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { RolloutTracker } from "../../../src/cluster/results/rollout-progress.js";
-import type { StatefulSetRecord } from "../../../src/cluster/store/records.js";
-import { partly, podRecord, seconds, WEB } from "../../hand-made.js";
+import { RolloutTracker } from "../../../src/cluster/results/rollout-progress.ts";
+import type { StatefulSetRecord } from "../../../src/cluster/store/records.ts";
+import { partly, podRecord, seconds, WEB } from "../../hand-made.ts";
 
 /** A rollout of three pods begins at 100s, and the run ends at 1000s. */
 function rolloutOf(partition = 0) {

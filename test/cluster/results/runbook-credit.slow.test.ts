@@ -1,17 +1,17 @@
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import type { PairedRuns } from "../../../src/cluster/paired-runs.js";
-import { isSurelyLonger } from "../../../src/cluster/results/runbook-credit.js";
-import { pairedRunsOf, runModel, tablesOf } from "../../../src/cluster/simulate.js";
-import { quorumOutcomes } from "../../../src/outages/aftermath.js";
-import { recoveryTimeOf } from "../../../src/outages/recovery-time.js";
-import { disasterResults } from "../../../src/outages/timeline.js";
-import { trialFactsOf } from "../../../src/outages/trial-facts.js";
-import { registryWith } from "../../../src/policies/registry.js";
-import { workloadOf } from "../../small-scenario.js";
-import { CITY_LOST, SCALE_STANDBY, twoSites } from "../manual-actions/runbook-support.js";
-import { compiledOf } from "../scenarios.js";
+import { present } from "../../../src/base/assert.ts";
+import { MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import type { PairedRuns } from "../../../src/cluster/paired-runs.ts";
+import { isSurelyLonger } from "../../../src/cluster/results/runbook-credit.ts";
+import { pairedRunsOf, runModel, tablesOf } from "../../../src/cluster/simulate.ts";
+import { quorumOutcomes } from "../../../src/outages/aftermath.ts";
+import { recoveryTimeOf } from "../../../src/outages/recovery-time.ts";
+import { disasterResults } from "../../../src/outages/timeline.ts";
+import { trialFactsOf } from "../../../src/outages/trial-facts.ts";
+import { registryWith } from "../../../src/policies/registry.ts";
+import { workloadOf } from "../../small-scenario.ts";
+import { CITY_LOST, SCALE_STANDBY, twoSites } from "../manual-actions/runbook-support.ts";
+import { compiledOf } from "../scenarios.ts";
 
 function outcomeOf(spec: object, service = "web", replication = 0) {
   const { model, policies } = compiledOf(JSON.stringify(twoSites({ failures: [CITY_LOST], ...spec })));

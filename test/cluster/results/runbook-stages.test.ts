@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { FailureRow } from "../../../src/base/metrics/replication.js";
-import type { RunbookRun, RunbookStep } from "../../../src/base/metrics/runbooks.js";
-import { SECOND } from "../../../src/base/units/time.js";
-import { spansOf } from "../../../src/cluster/results/runbook-stages.js";
-import { failureRow, seconds, spansEndingAt } from "../../hand-made.js";
+import type { FailureRow } from "../../../src/base/metrics/replication.ts";
+import type { RunbookRun, RunbookStep } from "../../../src/base/metrics/runbooks.ts";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { spansOf } from "../../../src/cluster/results/runbook-stages.ts";
+import { failureRow, seconds, spansEndingAt } from "../../hand-made.ts";
 
 type Step = readonly [kind: string, takes: number, fields?: Partial<RunbookStep>];
 

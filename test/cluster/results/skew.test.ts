@@ -1,8 +1,8 @@
 /** FirstFit fills the nodes in their order, which alternates between the zones. Each has 8 CPUs, and each pod requests one. */
 import { expect, it } from "vitest";
-import type { ExperimentInputOptions } from "../../../src/experiments/input/options.js";
-import { HOST, resultOf, specOf, spread, ZONE } from "../../assessment/challenge/support.js";
-import { sizedWorkload, workloadOf } from "../../small-scenario.js";
+import type { ExperimentInputOptions } from "../../../src/experiments/input/options.ts";
+import { HOST, resultOf, specOf, spread, ZONE } from "../../assessment/challenge/support.ts";
+import { sizedWorkload, workloadOf } from "../../small-scenario.ts";
 
 const WEB = "deployment/default/web";
 

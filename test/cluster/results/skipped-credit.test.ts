@@ -1,8 +1,8 @@
 /** Compares a run that credits no runbook with the reference, which does. */
 import { expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { app, company } from "../../outages/company.js";
+import { present } from "../../../src/base/assert.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { app, company } from "../../outages/company.ts";
 
 const DB = "statefulset/default/db";
 

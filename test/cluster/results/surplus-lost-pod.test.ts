@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import { app, run } from "../requests/runs.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { app, run } from "../requests/runs.ts";
 
 describe("a workload that no longer needs one of the pods on a node that was briefly NotReady", () => {
   it("is at full capacity from the scale-down on, because the other pod stayed Ready", () => {

@@ -1,14 +1,14 @@
 /** Compares what a run measures when its first failure begins with the reference: a run without failures that ends then. */
 import { expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { isImprovedByHarm } from "../../../src/base/metrics/before-failure.js";
-import { pairedRunsOf, runCluster } from "../../../src/cluster/simulate.js";
-import { measuringBeforeFailure } from "../../../src/cluster/under-policy.js";
-import { registryWith } from "../../../src/policies/registry.js";
-import { textOf } from "../../assessment/challenge/support.js";
-import { seconds } from "../../hand-made.js";
-import { app } from "../../outages/company.js";
-import { compiledOf } from "../scenarios.js";
+import { present } from "../../../src/base/assert.ts";
+import { isImprovedByHarm } from "../../../src/base/metrics/before-failure.ts";
+import { pairedRunsOf, runCluster } from "../../../src/cluster/simulate.ts";
+import { measuringBeforeFailure } from "../../../src/cluster/under-policy.ts";
+import { registryWith } from "../../../src/policies/registry.ts";
+import { textOf } from "../../assessment/challenge/support.ts";
+import { seconds } from "../../hand-made.ts";
+import { app } from "../../outages/company.ts";
+import { compiledOf } from "../scenarios.ts";
 
 const AT_US = seconds(60);
 const POD = JSON.stringify({

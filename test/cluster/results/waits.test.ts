@@ -1,15 +1,15 @@
 /** Tests the waits by workload, priority and queue. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { quantileSorted } from "../../../src/base/metrics/quantiles.js";
-import type { PodRow, Replication } from "../../../src/base/metrics/replication.js";
-import { WAIT_BUCKETS_S } from "../../../src/base/metrics/waits.js";
-import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { fileSource } from "../../../src/kube/read/files.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { placeholdersOf } from "../../../src/scenario/compile/wait-subjects.js";
-import { compiledOf } from "../scenarios.js";
+import { present } from "../../../src/base/assert.ts";
+import { quantileSorted } from "../../../src/base/metrics/quantiles.ts";
+import type { PodRow, Replication } from "../../../src/base/metrics/replication.ts";
+import { WAIT_BUCKETS_S } from "../../../src/base/metrics/waits.ts";
+import { MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { fileSource } from "../../../src/kube/read/files.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import { placeholdersOf } from "../../../src/scenario/compile/wait-subjects.ts";
+import { compiledOf } from "../scenarios.ts";
 
 function scenarioOf(workload: object, more: object = {}) {
   const pool = { name: "pool", count: 1, allocatable: { cpu: "4", memory: "16Gi" } };

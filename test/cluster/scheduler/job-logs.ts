@@ -1,11 +1,11 @@
 /** Generated job logs, and their replay in a cluster without delays. */
-import { SECOND } from "../../../src/base/units/time.js";
-import type { RunOptions } from "../../../src/cluster/model/model.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import type { PluginFactory } from "../../../src/policies/framework/plugin.js";
-import { registryWith } from "../../../src/policies/registry.js";
-import { compiledOf } from "../scenarios.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import type { RunOptions } from "../../../src/cluster/model/model.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import type { PluginFactory } from "../../../src/policies/framework/plugin.ts";
+import { registryWith } from "../../../src/policies/registry.ts";
+import { compiledOf } from "../scenarios.ts";
 
 /** Times are in seconds. */
 export interface LoggedJob {

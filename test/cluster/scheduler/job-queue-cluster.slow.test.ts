@@ -1,11 +1,11 @@
 /** Tests the queue of jobs together with the rest of the cluster and of its scheduler configuration. */
 import { expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { backfilling, definePolicy, type PolicyDefinition } from "../../../src/policies/authoring.js";
-import { registryWith } from "../../../src/policies/registry.js";
-import { compiledOf } from "../scenarios.js";
-import { tasksOf } from "./job-logs.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { backfilling, definePolicy, type PolicyDefinition } from "../../../src/policies/authoring.ts";
+import { registryWith } from "../../../src/policies/registry.ts";
+import { compiledOf } from "../scenarios.ts";
+import { tasksOf } from "./job-logs.ts";
 
 interface Setup {
   readonly policy: string | Omit<PolicyDefinition, "name">;

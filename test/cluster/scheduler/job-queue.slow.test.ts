@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { MINUTE, SECOND } from "../../../src/base/units/time.js";
+import { MINUTE, SECOND } from "../../../src/base/units/time.ts";
 import {
   backfilling,
   CPU,
@@ -11,10 +11,10 @@ import {
   type PolicyContext,
   type PolicyDefinition,
   type PolicyJob,
-} from "../../../src/policies/authoring.js";
-import { loadPolicy } from "../../../src/policies/load.js";
-import { clusterOf, compiledOf, threeCentres } from "../scenarios.js";
-import { generatedLog, type LoggedJob, replay, tasksOf } from "./job-logs.js";
+} from "../../../src/policies/authoring.ts";
+import { loadPolicy } from "../../../src/policies/load.ts";
+import { clusterOf, compiledOf, threeCentres } from "../scenarios.ts";
+import { generatedLog, type LoggedJob, replay, tasksOf } from "./job-logs.ts";
 
 interface Reference {
   readonly order?: (a: LoggedJob, b: LoggedJob) => number;

@@ -3,19 +3,19 @@
  * scheduler's cache of assumed pods stays correct when bind requests time out or fail.
  */
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import type { Api, ClusterCore, RequestOutcome } from "../../../src/cluster/core.js";
-import { Noise } from "../../../src/cluster/core.js";
-import { EVENT_NAMES, type EventName } from "../../../src/cluster/events.js";
-import type { Observer } from "../../../src/cluster/observer.js";
-import { Scheduler } from "../../../src/cluster/scheduler/scheduler.js";
-import { applyInitialObjects } from "../../../src/cluster/store/initial-objects.js";
-import { ClusterStore } from "../../../src/cluster/store/store.js";
-import type { ApiChange, ApiWrite } from "../../../src/cluster/store/writes.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { type Handlers, Simulation } from "../../../src/engine/simulation.js";
-import { registryWith } from "../../../src/policies/registry.js";
-import { compiledOf } from "../scenarios.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import type { Api, ClusterCore, RequestOutcome } from "../../../src/cluster/core.ts";
+import { Noise } from "../../../src/cluster/core.ts";
+import { EVENT_NAMES, type EventName } from "../../../src/cluster/events.ts";
+import type { Observer } from "../../../src/cluster/observer.ts";
+import { Scheduler } from "../../../src/cluster/scheduler/scheduler.ts";
+import { applyInitialObjects } from "../../../src/cluster/store/initial-objects.ts";
+import { ClusterStore } from "../../../src/cluster/store/store.ts";
+import type { ApiChange, ApiWrite } from "../../../src/cluster/store/writes.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { type Handlers, Simulation } from "../../../src/engine/simulation.ts";
+import { registryWith } from "../../../src/policies/registry.ts";
+import { compiledOf } from "../scenarios.ts";
 
 interface Sent {
   readonly operation: ApiWrite;

@@ -3,11 +3,11 @@
  * performance tests (scheduler_perf) for 5,000 nodes.
  */
 import { describe, expect, it } from "vitest";
-import { parseDuration } from "../../../src/base/units/time.js";
-import { attemptCostUs } from "../../../src/cluster/scheduler/scheduling-cost.js";
-import type { Decision } from "../../../src/policies/framework/decision.js";
-import type { PodShape } from "../../../src/policies/framework/pod-info.js";
-import { SCHEDULER_DEFAULTS } from "../../../src/scenario/defaults.js";
+import { parseDuration } from "../../../src/base/units/time.ts";
+import { attemptCostUs } from "../../../src/cluster/scheduler/scheduling-cost.ts";
+import type { Decision } from "../../../src/policies/framework/decision.ts";
+import type { PodShape } from "../../../src/policies/framework/pod-info.ts";
+import { SCHEDULER_DEFAULTS } from "../../../src/scenario/defaults.ts";
 
 const NODES = 5000;
 /**

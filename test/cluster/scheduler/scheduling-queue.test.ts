@@ -4,15 +4,15 @@
  */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { MILLISECOND, MINUTE, SECOND } from "../../../src/base/units/time.js";
+import { MILLISECOND, MINUTE, SECOND } from "../../../src/base/units/time.ts";
 import {
   type QueueRules,
   SchedulingQueue,
   type WaitingPod,
-} from "../../../src/cluster/scheduler/scheduling-queue.js";
-import type { PodRecord } from "../../../src/cluster/store/records.js";
-import type { ClusterEvent, QueueEvent } from "../../../src/policies/framework/cluster-events.js";
-import type { PodInfo } from "../../../src/policies/framework/pod-info.js";
+} from "../../../src/cluster/scheduler/scheduling-queue.ts";
+import type { PodRecord } from "../../../src/cluster/store/records.ts";
+import type { ClusterEvent, QueueEvent } from "../../../src/policies/framework/cluster-events.ts";
+import type { PodInfo } from "../../../src/policies/framework/pod-info.ts";
 
 const LIMITS = {
   backoffInitialUs: SECOND,

@@ -3,8 +3,8 @@
  * cluster with a metrics-server.
  */
 import { describe, expect, it } from "vitest";
-import { MINUTE } from "../../../src/base/units/time.js";
-import { clusterOf, compiledOf } from "../scenarios.js";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import { clusterOf, compiledOf } from "../scenarios.ts";
 
 const deployment = (name: string, replicas: number, cpu: string) => `
 apiVersion: apps/v1

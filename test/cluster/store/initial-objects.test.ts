@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { isActive } from "../../../src/cluster/controllers/pods.js";
-import type { ArrivalModel } from "../../../src/cluster/model/workload.js";
-import { Arrivals } from "../../../src/cluster/workload-changes/arrivals.js";
-import { ChangeOrder } from "../../../src/cluster/workload-changes/change-order.js";
-import { Rollouts } from "../../../src/cluster/workload-changes/rollouts.js";
-import type { KubernetesObject } from "../../../src/kube/api/objects.js";
-import type { PodPhase } from "../../../src/kube/api/pods.js";
+import { MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import { isActive } from "../../../src/cluster/controllers/pods.ts";
+import type { ArrivalModel } from "../../../src/cluster/model/workload.ts";
+import { Arrivals } from "../../../src/cluster/workload-changes/arrivals.ts";
+import { ChangeOrder } from "../../../src/cluster/workload-changes/change-order.ts";
+import { Rollouts } from "../../../src/cluster/workload-changes/rollouts.ts";
+import type { KubernetesObject } from "../../../src/kube/api/objects.ts";
+import type { PodPhase } from "../../../src/kube/api/pods.ts";
 import {
   daemonSet,
   deployment,
@@ -17,7 +17,7 @@ import {
   replicaSet,
   service,
   statefulSet,
-} from "../workload-harness.js";
+} from "../workload-harness.ts";
 
 function owned(kind: string, name: string) {
   return { ownerReferences: [{ apiVersion: "apps/v1", kind, name, uid: "", controller: true }] };

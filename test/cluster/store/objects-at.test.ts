@@ -3,12 +3,12 @@
  * give the same message as the simulated scheduler did.
  */
 import { describe, expect, it } from "vitest";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { objectsAt } from "../../../src/cluster/store/objects-at.js";
-import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
-import { PlacementCluster } from "../../../src/placement/cluster.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { Explainer } from "../../../src/snapshot/explain.js";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { objectsAt } from "../../../src/cluster/store/objects-at.ts";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
+import { PlacementCluster } from "../../../src/placement/cluster.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import { Explainer } from "../../../src/snapshot/explain.ts";
 
 /**
  * A scenario that leaves pods Pending. Two of its five nodes lose power, the other three cannot fit all pods,

@@ -2,12 +2,12 @@
  * Compares the incrementally updated pod indexes with a scan of all pods, in a cluster with node failures.
  */
 import { describe, expect, it } from "vitest";
-import { EndpointIndex } from "../../../src/cluster/controllers/endpoint-index.js";
-import { isActive, isTerminating } from "../../../src/cluster/controllers/pods.js";
-import { ReplicaCounts } from "../../../src/cluster/controllers/replica-counts.js";
-import type { ClusterStore } from "../../../src/cluster/store/store.js";
-import { isTerminal } from "../../../src/kube/api/pods.js";
-import { clusterOf, threeCentresScenario } from "../scenarios.js";
+import { EndpointIndex } from "../../../src/cluster/controllers/endpoint-index.ts";
+import { isActive, isTerminating } from "../../../src/cluster/controllers/pods.ts";
+import { ReplicaCounts } from "../../../src/cluster/controllers/replica-counts.ts";
+import type { ClusterStore } from "../../../src/cluster/store/store.ts";
+import { isTerminal } from "../../../src/kube/api/pods.ts";
+import { clusterOf, threeCentresScenario } from "../scenarios.ts";
 
 const FAILURES = `
     - { name: node, kind: power, scope: { eachNode: true }, timeToFailure: { exponential: { mean: 8m } }, for: 2m }

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import { DelayedViews } from "../../../src/cluster/traffic/delayed-views.js";
-import { Harness } from "../workload-harness.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { DelayedViews } from "../../../src/cluster/traffic/delayed-views.ts";
+import { Harness } from "../workload-harness.ts";
 
 it("reports a change once if its update was cancelled and scheduled again for the same time", () => {
   const harness = new Harness({ objects: [] });

@@ -3,8 +3,8 @@ import {
   clusterEndpoints,
   localEndpoints,
   readyEndpoints,
-} from "../../../src/cluster/traffic/rules/endpoint-choice.js";
-import { needsNewHints, zoneHints } from "../../../src/cluster/traffic/rules/topology-hints.js";
+} from "../../../src/cluster/traffic/rules/endpoint-choice.ts";
+import { needsNewHints, zoneHints } from "../../../src/cluster/traffic/rules/topology-hints.ts";
 
 /** Pod 123 is pod 3 on node 12 in centre 1. */
 const placement = {

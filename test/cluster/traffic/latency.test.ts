@@ -1,12 +1,12 @@
 /** Compares the simulated request latency with values calculated by hand, for links with constant delays. */
 import { describe, expect, it } from "vitest";
-import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import type { CallModel } from "../../../src/cluster/discovery/rules/model.js";
-import type { TrafficModel } from "../../../src/cluster/model/network.js";
-import { Latency } from "../../../src/cluster/traffic/latency.js";
-import { Proxies } from "../../../src/cluster/traffic/proxies.js";
-import { Traffic } from "../../../src/cluster/traffic/traffic.js";
-import { deployment, Harness, service } from "../workload-harness.js";
+import { MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import type { CallModel } from "../../../src/cluster/discovery/rules/model.ts";
+import type { TrafficModel } from "../../../src/cluster/model/network.ts";
+import { Latency } from "../../../src/cluster/traffic/latency.ts";
+import { Proxies } from "../../../src/cluster/traffic/proxies.ts";
+import { Traffic } from "../../../src/cluster/traffic/traffic.ts";
+import { deployment, Harness, service } from "../workload-harness.ts";
 
 /**
  * The round-trip time within a centre: 2 × 100 µs on the wire, 10 µs for the container network and 5 µs for

@@ -3,8 +3,8 @@
  * others.
  */
 import { describe, expect, it } from "vitest";
-import { RequestRandom } from "../../../src/cluster/traffic/path-times.js";
-import { RandomStreams } from "../../../src/engine/random.js";
+import { RequestRandom } from "../../../src/cluster/traffic/path-times.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
 
 describe("the random numbers of a request", () => {
   it("depend only on the request and their position, regardless of earlier skips", () => {

@@ -1,10 +1,10 @@
 /** A switchover at 300 s takes about 20 s, and the callers cache the old address for 10 s more. The run ends at 1,200 s. */
 import { describe, expect, it } from "vitest";
-import { MINUTE } from "../../../src/base/units/time.js";
-import { manualActionFor, recoveryTimeOf } from "../../../src/outages/recovery-time.js";
-import { trialFacts } from "../../hand-made.js";
-import { run, runUnpaired, scenarioText, service, workload } from "../applications/harness.js";
-import { compiledOf } from "../scenarios.js";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import { manualActionFor, recoveryTimeOf } from "../../../src/outages/recovery-time.ts";
+import { trialFacts } from "../../hand-made.ts";
+import { run, runUnpaired, scenarioText, service, workload } from "../applications/harness.ts";
+import { compiledOf } from "../scenarios.ts";
 
 const WEB = "deployment/default/web";
 const ORDERS = { name: "orders", centres: ["a", "b"], failover: "20s", dnsTtl: "10s" };

@@ -1,7 +1,7 @@
 /** Success rates, causes, latencies and load all follow the same walk of the request path. */
 import { describe, expect, it } from "vitest";
-import type { Replication } from "../../../src/base/metrics/replication.js";
-import { app, type Parts, run, totalsOf } from "../requests/runs.js";
+import type { Replication } from "../../../src/base/metrics/replication.ts";
+import { app, type Parts, run, totalsOf } from "../requests/runs.ts";
 
 const LOAD = "load: [{ of: deployment/default/web, cpu: 1ms }]";
 const CALICO = "container: { plugin: calico }";

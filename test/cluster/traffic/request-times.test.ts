@@ -1,11 +1,11 @@
 /** Compares the bounded sampling of nested calls with the distribution of all their repetitions. */
 import { deviation, mean, range } from "d3-array";
 import { expect, it } from "vitest";
-import type { Call } from "../../../src/cluster/discovery/discovery.js";
-import { PathTimes, RequestRandom } from "../../../src/cluster/traffic/path-times.js";
-import { RequestTimes } from "../../../src/cluster/traffic/request-times.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { Harness } from "../workload-harness.js";
+import type { Call } from "../../../src/cluster/discovery/discovery.ts";
+import { PathTimes, RequestRandom } from "../../../src/cluster/traffic/path-times.ts";
+import { RequestTimes } from "../../../src/cluster/traffic/request-times.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { Harness } from "../workload-harness.ts";
 
 it("samples two thousand of a million nested calls, and keeps the mean and the variance of all", () => {
   const call = {

@@ -7,10 +7,10 @@ import {
   type HttpRequest,
   type RoutedFraction,
   ruleFor,
-} from "../../../src/cluster/traffic/rules/routes.js";
-import { readManifests } from "../../../src/kube/read/manifests.js";
-import { Problems } from "../../../src/kube/read/problems.js";
-import { readYaml } from "../../../src/kube/read/yaml-reader.js";
+} from "../../../src/cluster/traffic/rules/routes.ts";
+import { readManifests } from "../../../src/kube/read/manifests.ts";
+import { Problems } from "../../../src/kube/read/problems.ts";
+import { readYaml } from "../../../src/kube/read/yaml-reader.ts";
 
 const SERVICES = ["web", "cart", "old", "new"]
   .map(

@@ -4,15 +4,15 @@
  */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
-import { EndpointIndex } from "../../../src/cluster/controllers/endpoint-index.js";
-import type { TrafficModel } from "../../../src/cluster/model/network.js";
-import type { PodRecord } from "../../../src/cluster/store/records.js";
-import type { ClusterStore } from "../../../src/cluster/store/store.js";
-import { Proxies } from "../../../src/cluster/traffic/proxies.js";
-import { Traffic } from "../../../src/cluster/traffic/traffic.js";
-import type { Service, ServiceRouting } from "../../../src/kube/api/services.js";
-import { constant, deployment, Harness, type HarnessOptions, service } from "../workload-harness.js";
+import { MILLISECOND, SECOND } from "../../../src/base/units/time.ts";
+import { EndpointIndex } from "../../../src/cluster/controllers/endpoint-index.ts";
+import type { TrafficModel } from "../../../src/cluster/model/network.ts";
+import type { PodRecord } from "../../../src/cluster/store/records.ts";
+import type { ClusterStore } from "../../../src/cluster/store/store.ts";
+import { Proxies } from "../../../src/cluster/traffic/proxies.ts";
+import { Traffic } from "../../../src/cluster/traffic/traffic.ts";
+import type { Service, ServiceRouting } from "../../../src/kube/api/services.ts";
+import { constant, deployment, Harness, type HarnessOptions, service } from "../workload-harness.ts";
 
 /**
  * Creates a Service with two pods in each of three centres. Users send 3 requests per second from the centre

@@ -4,11 +4,11 @@
  * detaching 1 s.
  */
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import { AttachableVolumes } from "../../../src/cluster/volumes/attachable.js";
-import type { KubernetesObject } from "../../../src/kube/api/objects.js";
-import type { PodSpec } from "../../../src/kube/api/pods.js";
-import { NodeHarness } from "../node-harness.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { AttachableVolumes } from "../../../src/cluster/volumes/attachable.ts";
+import type { KubernetesObject } from "../../../src/kube/api/objects.ts";
+import type { PodSpec } from "../../../src/kube/api/pods.ts";
+import { NodeHarness } from "../node-harness.ts";
 
 const meta = (name: string, namespace = "") => ({
   name,

@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { NO_REASONS } from "../../../src/base/metrics/pending-reasons.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { storageAssumptions } from "../../../src/kube/rules/storage-assumptions.js";
-import { VolumeTable } from "../../../src/policies/framework/volumes.js";
-import { bindImmediateClaims } from "../../../src/policies/kubernetes/volume-controller.js";
-import { constraintOf } from "../../../src/report/phrases/constraints.js";
-import { estimateLayout } from "../../../src/scenario/init/nodes.js";
-import { scenarioSnapshot } from "../../../src/snapshot/queries/scenario-snapshot.js";
-import { compiledOf } from "../scenarios.js";
+import { present } from "../../../src/base/assert.ts";
+import { NO_REASONS } from "../../../src/base/metrics/pending-reasons.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { storageAssumptions } from "../../../src/kube/rules/storage-assumptions.ts";
+import { VolumeTable } from "../../../src/policies/framework/volumes.ts";
+import { bindImmediateClaims } from "../../../src/policies/kubernetes/volume-controller.ts";
+import { constraintOf } from "../../../src/report/phrases/constraints.ts";
+import { estimateLayout } from "../../../src/scenario/init/nodes.ts";
+import { scenarioSnapshot } from "../../../src/snapshot/queries/scenario-snapshot.ts";
+import { compiledOf } from "../scenarios.ts";
 
 const ZONE = "topology.kubernetes.io/zone";
 const EBS = { provisioner: "ebs.csi.aws.com" };

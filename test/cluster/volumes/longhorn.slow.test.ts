@@ -1,21 +1,21 @@
 /** Workloads on Longhorn, with one node in each of the zones a, b and c. Failures begin at 5m. */
 
 import { describe, expect, it } from "vitest";
-import { SIMPLIFICATIONS } from "../../../src/assessment/simplifications/table.js";
-import { present } from "../../../src/base/assert.js";
-import { SECOND } from "../../../src/base/units/time.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { longhornSettingsIn } from "../../../src/kube/read/longhorn-settings.js";
-import { generatedDocument } from "../../../src/kube/read/yaml-document.js";
-import { reducedManifests } from "../../../src/scenario/init/piped.js";
-import { assessed } from "../../check/harness.js";
-import { NO_SIMPLIFICATIONS } from "../../hand-made.js";
-import { app } from "../../outages/company.js";
-import { cityLost, cut, lost, TOPOLOGY } from "../applications/disasters.js";
-import { run, scenarioText } from "../applications/harness.js";
-import { compiledOf } from "../scenarios.js";
-import { expectSameRun, warmUpOf } from "../warm-up-support.js";
-import { claim, defaultSetting, helmChart, longhornClass, MOUNT, setting } from "./longhorn-objects.js";
+import { SIMPLIFICATIONS } from "../../../src/assessment/simplifications/table.ts";
+import { present } from "../../../src/base/assert.ts";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { longhornSettingsIn } from "../../../src/kube/read/longhorn-settings.ts";
+import { generatedDocument } from "../../../src/kube/read/yaml-document.ts";
+import { reducedManifests } from "../../../src/scenario/init/piped.ts";
+import { assessed } from "../../check/harness.ts";
+import { NO_SIMPLIFICATIONS } from "../../hand-made.ts";
+import { app } from "../../outages/company.ts";
+import { cityLost, cut, lost, TOPOLOGY } from "../applications/disasters.ts";
+import { run, scenarioText } from "../applications/harness.ts";
+import { compiledOf } from "../scenarios.ts";
+import { expectSameRun, warmUpOf } from "../warm-up-support.ts";
+import { claim, defaultSetting, helmChart, longhornClass, MOUNT, setting } from "./longhorn-objects.ts";
 
 const POLICY = "node-down-pod-deletion-policy";
 const BOTH = "delete-both-statefulset-and-deployment-pod";

@@ -2,16 +2,16 @@
 
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { SIMPLIFICATIONS } from "../../../src/assessment/simplifications/table.js";
-import { describeCluster } from "../../../src/check/cluster.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { inputOf } from "../../check/harness.js";
-import { NO_SIMPLIFICATIONS } from "../../hand-made.js";
-import { cityLost, cut, lost, TOPOLOGY } from "../applications/disasters.js";
-import { DB, run, runUnpaired, scenarioText, service, workload } from "../applications/harness.js";
-import { clusterOf, compiledOf } from "../scenarios.js";
-import { expectSameRun, warmUpOf } from "../warm-up-support.js";
+import { SIMPLIFICATIONS } from "../../../src/assessment/simplifications/table.ts";
+import { describeCluster } from "../../../src/check/cluster.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import { inputOf } from "../../check/harness.ts";
+import { NO_SIMPLIFICATIONS } from "../../hand-made.ts";
+import { cityLost, cut, lost, TOPOLOGY } from "../applications/disasters.ts";
+import { DB, run, runUnpaired, scenarioText, service, workload } from "../applications/harness.ts";
+import { clusterOf, compiledOf } from "../scenarios.ts";
+import { expectSameRun, warmUpOf } from "../warm-up-support.ts";
 
 const OF = "storageclass/disk";
 const ARRAY = { provisioner: "csi.array.example.com" };

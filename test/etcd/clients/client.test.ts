@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { CallResult, WatchEnd } from "../../../src/etcd/clients/client.js";
-import type { PutRequest, WatchResponse } from "../../../src/etcd/requests.js";
-import { DELAY_US, FakeNetwork, respondingAfter } from "./fake-members.js";
+import type { CallResult, WatchEnd } from "../../../src/etcd/clients/client.ts";
+import type { PutRequest, WatchResponse } from "../../../src/etcd/requests.ts";
+import { DELAY_US, FakeNetwork, respondingAfter } from "./fake-members.ts";
 
 const PUT: PutRequest = { type: "put", key: "k", value: "12345" };
 const TIMEOUT_US = 200_000;

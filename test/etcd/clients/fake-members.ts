@@ -1,19 +1,19 @@
 /** A fake network with a constant delay and scripted members, for testing clients in isolation. */
 
-import type { Micros } from "../../../src/base/units/time.js";
-import { Simulation } from "../../../src/engine/simulation.js";
-import { SlotTable } from "../../../src/engine/slots.js";
-import { ClientHost } from "../../../src/etcd/clients/client.js";
-import { ETCD_EVENTS, type EtcdEvent } from "../../../src/etcd/events.js";
-import type { HostId } from "../../../src/etcd/model.js";
+import type { Micros } from "../../../src/base/units/time.ts";
+import { Simulation } from "../../../src/engine/simulation.ts";
+import { SlotTable } from "../../../src/engine/slots.ts";
+import { ClientHost } from "../../../src/etcd/clients/client.ts";
+import { ETCD_EVENTS, type EtcdEvent } from "../../../src/etcd/events.ts";
+import type { HostId } from "../../../src/etcd/model.ts";
 import type {
   ClientMessage,
   Request,
   Response,
   ResponseBody,
   WatchResponse,
-} from "../../../src/etcd/requests.js";
-import type { CloseReason, Network, Socket, SocketOwner } from "../../../src/etcd/tcp/types.js";
+} from "../../../src/etcd/requests.ts";
+import type { CloseReason, Network, Socket, SocketOwner } from "../../../src/etcd/tcp/types.ts";
 
 export const DELAY_US: Micros = 1000;
 

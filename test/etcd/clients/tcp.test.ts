@@ -3,15 +3,15 @@
  * stub member that responds to every request.
  */
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { Simulation } from "../../../src/engine/simulation.js";
-import { CLIENT_PURPOSE, ClientHost } from "../../../src/etcd/clients/client.js";
-import { type ClientRecord, History, outcomeClass } from "../../../src/etcd/clients/client-record.js";
-import { retryWriter } from "../../../src/etcd/clients/workloads.js";
-import { ETCD_EVENTS, type EtcdEvent } from "../../../src/etcd/events.js";
-import type { PathModel } from "../../../src/etcd/model.js";
-import type { ClientMessage, Response } from "../../../src/etcd/requests.js";
-import { TcpNetwork } from "../../../src/etcd/tcp/tcp.js";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { Simulation } from "../../../src/engine/simulation.ts";
+import { CLIENT_PURPOSE, ClientHost } from "../../../src/etcd/clients/client.ts";
+import { type ClientRecord, History, outcomeClass } from "../../../src/etcd/clients/client-record.ts";
+import { retryWriter } from "../../../src/etcd/clients/workloads.ts";
+import { ETCD_EVENTS, type EtcdEvent } from "../../../src/etcd/events.ts";
+import type { PathModel } from "../../../src/etcd/model.ts";
+import type { ClientMessage, Response } from "../../../src/etcd/requests.ts";
+import { TcpNetwork } from "../../../src/etcd/tcp/tcp.ts";
 
 const ONE_WAY_US = 1000;
 const SECOND = 1_000_000;

@@ -1,18 +1,18 @@
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { type ClientRecord, History, outcomeClass } from "../../../src/etcd/clients/client-record.js";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { type ClientRecord, History, outcomeClass } from "../../../src/etcd/clients/client-record.ts";
 import {
   ConcurrentWriters,
   LatencyProbe,
   OpenLoopWriter,
   retryWriter,
   SequentialReader,
-} from "../../../src/etcd/clients/workloads.js";
-import type { ErrorCode, Request } from "../../../src/etcd/requests.js";
-import { LeaseHolder } from "../../../tools/fuzz/clients/lease-holder.js";
-import { MixedClient } from "../../../tools/fuzz/clients/mixed-client.js";
-import { Watcher } from "../../../tools/fuzz/clients/watcher.js";
-import { type Behaviour, DELAY_US, FakeNetwork, plainOutcome, respondingAfter } from "./fake-members.js";
+} from "../../../src/etcd/clients/workloads.ts";
+import type { ErrorCode, Request } from "../../../src/etcd/requests.ts";
+import { LeaseHolder } from "../../../tools/fuzz/clients/lease-holder.ts";
+import { MixedClient } from "../../../tools/fuzz/clients/mixed-client.ts";
+import { Watcher } from "../../../tools/fuzz/clients/watcher.ts";
+import { type Behaviour, DELAY_US, FakeNetwork, plainOutcome, respondingAfter } from "./fake-members.ts";
 
 const SECOND = 1_000_000;
 const FIRST = { member: 0, host: 0 };

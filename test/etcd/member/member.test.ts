@@ -1,6 +1,6 @@
 /** Tests members and their disks under crashes, power failures, --force-new-cluster and restores. */
 import { describe, expect, it } from "vitest";
-import { constant, MS, modelOf, S, TestGroup } from "../groups.js";
+import { constant, MS, modelOf, S, TestGroup } from "../groups.ts";
 
 const KEY_COUNT = 12;
 

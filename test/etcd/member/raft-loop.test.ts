@@ -3,10 +3,10 @@
  * loop makes to save, send and apply.
  */
 import { describe, expect, it } from "vitest";
-import { RaftLoop, type RaftLoopHost } from "../../../src/etcd/member/raft-loop.js";
-import { ETCD_RAFT_DEFAULTS } from "../../../src/raft/host.js";
-import type { Message } from "../../../src/raft/messages.js";
-import { type DurableImage, type Entry, NONE, type Role, type Snapshot } from "../../../src/raft/state.js";
+import { RaftLoop, type RaftLoopHost } from "../../../src/etcd/member/raft-loop.ts";
+import { ETCD_RAFT_DEFAULTS } from "../../../src/raft/host.ts";
+import type { Message } from "../../../src/raft/messages.ts";
+import { type DurableImage, type Entry, NONE, type Role, type Snapshot } from "../../../src/raft/state.ts";
 
 const EMPTY_IMAGE: DurableImage = { hardState: { term: 0, votedFor: NONE, commitIndex: 0 }, entries: [] };
 

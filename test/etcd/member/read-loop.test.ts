@@ -3,8 +3,8 @@
  * ReadIndex request per round. Each test decides when Raft confirms a request.
  */
 import { describe, expect, it } from "vitest";
-import { MILLISECOND as MS, SECOND as S } from "../../../src/base/units/time.js";
-import { ReadLoop } from "../../../src/etcd/member/read-loop.js";
+import { MILLISECOND as MS, SECOND as S } from "../../../src/base/units/time.ts";
+import { ReadLoop } from "../../../src/etcd/member/read-loop.ts";
 
 const TIMEOUT_US = 7 * S;
 

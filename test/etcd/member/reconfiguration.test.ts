@@ -11,7 +11,7 @@ import {
   isReadyToPromote,
   isReadyToRemoveVoter,
   quorumOf,
-} from "../../../src/etcd/member/reconfiguration.js";
+} from "../../../src/etcd/member/reconfiguration.ts";
 
 describe("the strict reconfiguration check", () => {
   it("requires more than half of the members for a quorum", () => {

@@ -3,10 +3,10 @@
  * errors. The one-way delay is 1 ms.
  */
 import { describe, expect, it } from "vitest";
-import { NOT_PRIMARY } from "../../../src/etcd/member/api-errors.js";
-import { ETCD_LIMITS } from "../../../src/etcd/model.js";
-import type { ResponseBody, WatchResponse } from "../../../src/etcd/requests.js";
-import { constant, MS, modelOf, type PendingCall, S, TestGroup } from "../groups.js";
+import { NOT_PRIMARY } from "../../../src/etcd/member/api-errors.ts";
+import { ETCD_LIMITS } from "../../../src/etcd/model.ts";
+import type { ResponseBody, WatchResponse } from "../../../src/etcd/requests.ts";
+import { constant, MS, modelOf, type PendingCall, S, TestGroup } from "../groups.ts";
 
 const TIMEOUT_US = 7 * S;
 

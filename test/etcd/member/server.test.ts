@@ -3,9 +3,9 @@
  * membership changes.
  */
 import { describe, expect, it } from "vitest";
-import type { InternalEvent } from "../../../src/etcd/group-types.js";
-import type { EtcdModel } from "../../../src/etcd/model.js";
-import { constant, MS, modelOf, S, TestGroup } from "../groups.js";
+import type { InternalEvent } from "../../../src/etcd/group-types.ts";
+import type { EtcdModel } from "../../../src/etcd/model.ts";
+import { constant, MS, modelOf, S, TestGroup } from "../groups.ts";
 
 /**
  * Model settings with which a member takes a snapshot every 50 entries and keeps the 10 log entries before

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { InstallSnapshot } from "../../../src/raft/messages.js";
-import { retransmissions } from "../tcp/rig.js";
-import { append, heartbeat, PeersRig } from "./rig.js";
+import type { InstallSnapshot } from "../../../src/raft/messages.ts";
+import { retransmissions } from "../tcp/rig.ts";
+import { append, heartbeat, PeersRig } from "./rig.ts";
 
 const SNAPSHOT: InstallSnapshot = {
   type: "InstallSnapshot",

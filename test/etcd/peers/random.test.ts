@@ -3,9 +3,9 @@
  * members must have working streams.
  */
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { gateOrNightly } from "../../base/sample-size.js";
-import { append, heartbeat, PeersRig } from "./rig.js";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { gateOrNightly } from "../../base/sample-size.ts";
+import { append, heartbeat, PeersRig } from "./rig.ts";
 
 const RUNS = gateOrNightly(12, 60);
 const MEMBERS = 3;

@@ -2,12 +2,12 @@
  * A test harness that runs etcd peer transports on a simulated network and records the callbacks that they
  * make.
  */
-import type { BackgroundTraffic, MemberNumber } from "../../../src/etcd/model.js";
-import { HttpPeers } from "../../../src/etcd/peers/peers.js";
-import type { PeerUpcalls } from "../../../src/etcd/peers/types.js";
-import type { HeartbeatId } from "../../../src/etcd/tcp/types.js";
-import type { AppendEntries, Heartbeat, Message } from "../../../src/raft/messages.js";
-import { MS, Rig, type RigOptions } from "../tcp/rig.js";
+import type { BackgroundTraffic, MemberNumber } from "../../../src/etcd/model.ts";
+import { HttpPeers } from "../../../src/etcd/peers/peers.ts";
+import type { PeerUpcalls } from "../../../src/etcd/peers/types.ts";
+import type { HeartbeatId } from "../../../src/etcd/tcp/types.ts";
+import type { AppendEntries, Heartbeat, Message } from "../../../src/raft/messages.ts";
+import { MS, Rig, type RigOptions } from "../tcp/rig.ts";
 
 class Process implements PeerUpcalls {
   readonly peers: HttpPeers;

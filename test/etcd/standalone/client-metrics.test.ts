@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { AcknowledgedWrites, Outages } from "../../../src/etcd/standalone/client-metrics.js";
+import { AcknowledgedWrites, Outages } from "../../../src/etcd/standalone/client-metrics.ts";
 
 describe("Outages", () => {
   it("sums the gaps between successes that exceed the threshold", () => {

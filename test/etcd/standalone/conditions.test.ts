@@ -1,7 +1,7 @@
 /** Tests the causes that an EtcdStudy records for periods without a leader and for an operator's failed requests. */
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import { CONSTANT_STUDY, runStudy } from "./support.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { CONSTANT_STUDY, runStudy } from "./support.ts";
 
 const conditionsOf = (events: string) => runStudy(`${CONSTANT_STUDY}  events: [${events}]`).conditions;
 

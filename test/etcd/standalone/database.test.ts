@@ -1,11 +1,11 @@
 /** Tests the size of the database in an EtcdStudy. The measurements are those of three members of etcd 3.4.16. */
 import { describe, expect, it } from "vitest";
-import { HOUR, MINUTE, SECOND } from "../../../src/base/units/time.js";
-import type { EtcdReplication } from "../../../src/etcd/standalone/results.js";
-import { formatProblem } from "../../../src/kube/read/problems.js";
-import { loadEtcdStudy } from "../../../src/scenario/etcd-study/etcd-study.js";
-import { memory } from "../../scenario/support.js";
-import { CONSTANT_STUDY, isCensored, metric, runStudy } from "./support.js";
+import { HOUR, MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import type { EtcdReplication } from "../../../src/etcd/standalone/results.ts";
+import { formatProblem } from "../../../src/kube/read/problems.ts";
+import { loadEtcdStudy } from "../../../src/scenario/etcd-study/etcd-study.ts";
+import { memory } from "../../scenario/support.ts";
+import { CONSTANT_STUDY, isCensored, metric, runStudy } from "./support.ts";
 
 const MIB = 2 ** 20;
 

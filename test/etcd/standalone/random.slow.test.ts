@@ -3,10 +3,10 @@
  * finite metrics and be reproducible.
  */
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../../src/engine/random.js";
-import type { EtcdReplication } from "../../../src/etcd/standalone/results.js";
-import { gateOrNightly } from "../../base/sample-size.js";
-import { runStudy } from "./support.js";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import type { EtcdReplication } from "../../../src/etcd/standalone/results.ts";
+import { gateOrNightly } from "../../base/sample-size.ts";
+import { runStudy } from "./support.ts";
 
 const MEMBERS = ["a-0", "a-1", "b-0", "b-1", "c-0", "c-1"];
 const HEAD = `apiVersion: seatrial.dev/v1alpha1

@@ -3,7 +3,7 @@
  * hand.
  */
 import { describe, expect, it } from "vitest";
-import { CONSTANT_STUDY, isCensored, metric, runStudy } from "./support.js";
+import { CONSTANT_STUDY, isCensored, metric, runStudy } from "./support.ts";
 
 const WRITERS = "  clients: [{ name: w, pause: 50ms, failover: false }]\n";
 

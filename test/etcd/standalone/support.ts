@@ -1,10 +1,10 @@
 /** Helpers that run a short EtcdStudy document and read its metrics. */
 
-import type { EtcdReplication } from "../../../src/etcd/standalone/results.js";
-import { runEtcdVariant } from "../../../src/etcd/standalone/run.js";
-import { formatProblem } from "../../../src/kube/read/problems.js";
-import { loadEtcdStudy } from "../../../src/scenario/etcd-study/etcd-study.js";
-import { memory } from "../../scenario/support.js";
+import type { EtcdReplication } from "../../../src/etcd/standalone/results.ts";
+import { runEtcdVariant } from "../../../src/etcd/standalone/run.ts";
+import { formatProblem } from "../../../src/kube/read/problems.ts";
+import { loadEtcdStudy } from "../../../src/scenario/etcd-study/etcd-study.ts";
+import { memory } from "../../scenario/support.ts";
 
 /** A study in which every delay is constant, so that expected results can be calculated exactly. */
 export const CONSTANT_STUDY = `apiVersion: seatrial.dev/v1alpha1

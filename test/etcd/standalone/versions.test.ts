@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { formatProblem } from "../../../src/kube/read/problems.js";
-import { loadEtcdStudy } from "../../../src/scenario/etcd-study/etcd-study.js";
-import { memory } from "../../scenario/support.js";
-import { runStudy } from "./support.js";
+import { formatProblem } from "../../../src/kube/read/problems.ts";
+import { loadEtcdStudy } from "../../../src/scenario/etcd-study/etcd-study.ts";
+import { memory } from "../../scenario/support.ts";
+import { runStudy } from "./support.ts";
 
 const study = (etcd: string) => `apiVersion: seatrial.dev/v1alpha1
 kind: EtcdStudy

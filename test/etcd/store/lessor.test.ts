@@ -4,9 +4,9 @@
  */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { HOUR, MILLISECOND, SECOND } from "../../../src/base/units/time.js";
-import { LEASE_REVOKE_RATE, Lessor, minLeaseTtl } from "../../../src/etcd/store/lessor.js";
-import { Store } from "../../../src/etcd/store/store.js";
+import { HOUR, MILLISECOND, SECOND } from "../../../src/base/units/time.ts";
+import { LEASE_REVOKE_RATE, Lessor, minLeaseTtl } from "../../../src/etcd/store/lessor.ts";
+import { Store } from "../../../src/etcd/store/store.ts";
 
 const TIMERS = { electionUs: SECOND, heartbeatUs: 100 * MILLISECOND };
 const MODEL = { ...TIMERS, quotaBytes: 0 };

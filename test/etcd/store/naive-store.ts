@@ -14,7 +14,7 @@ import type {
   TxnRequest,
   TxnResult,
   WatchEvent,
-} from "../../../src/etcd/requests.js";
+} from "../../../src/etcd/requests.ts";
 
 interface Change {
   readonly revision: number;

@@ -1,9 +1,9 @@
 /** Tests the database size, the quota and the NOSPACE alarm. */
 import { describe, expect, it } from "vitest";
-import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
-import type { LoggedRequest, ResponseBody } from "../../../src/etcd/requests.js";
-import { Store } from "../../../src/etcd/store/store.js";
-import { NO_SPACE } from "./naive-store.js";
+import { MILLISECOND, SECOND } from "../../../src/base/units/time.ts";
+import type { LoggedRequest, ResponseBody } from "../../../src/etcd/requests.ts";
+import { Store } from "../../../src/etcd/store/store.ts";
+import { NO_SPACE } from "./naive-store.ts";
 
 const MEBIBYTE = 1024 * 1024;
 

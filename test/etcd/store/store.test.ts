@@ -1,15 +1,15 @@
 /** Tests the store against a reference implementation and with individual cases. */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
+import { MILLISECOND, SECOND } from "../../../src/base/units/time.ts";
 import {
   isReadOnlyTxn,
   isSerializableTxn,
   validateRequest,
-} from "../../../src/etcd/member/request-checks.js";
-import type { KeyValue, LoggedRequest, Request, ResponseBody } from "../../../src/etcd/requests.js";
-import { Store } from "../../../src/etcd/store/store.js";
-import { anyRange, anyRequest, anyTxn, COMPACTED, FUTURE, NaiveStore, NO_LEASE } from "./naive-store.js";
+} from "../../../src/etcd/member/request-checks.ts";
+import type { KeyValue, LoggedRequest, Request, ResponseBody } from "../../../src/etcd/requests.ts";
+import { Store } from "../../../src/etcd/store/store.ts";
+import { anyRange, anyRequest, anyTxn, COMPACTED, FUTURE, NaiveStore, NO_LEASE } from "./naive-store.ts";
 
 const MODEL = { electionUs: SECOND, heartbeatUs: 100 * MILLISECOND, quotaBytes: 0 };
 

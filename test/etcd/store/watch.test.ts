@@ -4,12 +4,12 @@
  */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
-import { validateRequest } from "../../../src/etcd/member/request-checks.js";
-import type { LoggedRequest, WatchEvent, WatchRequest } from "../../../src/etcd/requests.js";
-import { Store } from "../../../src/etcd/store/store.js";
-import { type WatchDelivery, WatchHub } from "../../../src/etcd/store/watch.js";
-import { anyRequest, NaiveStore } from "./naive-store.js";
+import { MILLISECOND, SECOND } from "../../../src/base/units/time.ts";
+import { validateRequest } from "../../../src/etcd/member/request-checks.ts";
+import type { LoggedRequest, WatchEvent, WatchRequest } from "../../../src/etcd/requests.ts";
+import { Store } from "../../../src/etcd/store/store.ts";
+import { type WatchDelivery, WatchHub } from "../../../src/etcd/store/watch.ts";
+import { anyRequest, NaiveStore } from "./naive-store.ts";
 
 const MODEL = { electionUs: SECOND, heartbeatUs: 100 * MILLISECOND, quotaBytes: 0 };
 

@@ -3,10 +3,10 @@
  * the other sent.
  */
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../../src/engine/random.js";
-import type { Socket, SocketOwner } from "../../../src/etcd/tcp/types.js";
-import { gateOrNightly } from "../../base/sample-size.js";
-import { Rig } from "./rig.js";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import type { Socket, SocketOwner } from "../../../src/etcd/tcp/types.ts";
+import { gateOrNightly } from "../../base/sample-size.ts";
+import { Rig } from "./rig.ts";
 
 const RUNS = gateOrNightly(30, 150);
 const HOSTS = 3;

@@ -3,9 +3,9 @@
  * check that this gives the same results as simulating every dial.
  */
 import { describe, expect, it } from "vitest";
-import { type RandomStream, RandomStreams } from "../../../src/engine/random.js";
-import { gateOrNightly } from "../../base/sample-size.js";
-import { PeersRig } from "../peers/rig.js";
+import { type RandomStream, RandomStreams } from "../../../src/engine/random.ts";
+import { gateOrNightly } from "../../base/sample-size.ts";
+import { PeersRig } from "../peers/rig.ts";
 
 const END_MS = 6000;
 

@@ -3,14 +3,14 @@
  * receive.
  */
 
-import type { Variate } from "../../../src/base/units/variate.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { Simulation } from "../../../src/engine/simulation.js";
-import { ETCD_EVENTS, type EtcdEvent } from "../../../src/etcd/events.js";
-import type { HostModel, PathModel } from "../../../src/etcd/model.js";
-import { PeerTimers } from "../../../src/etcd/peers/timers.js";
-import { TcpNetwork } from "../../../src/etcd/tcp/tcp.js";
-import type { CloseReason, Listener, Socket, SocketOwner } from "../../../src/etcd/tcp/types.js";
+import type { Variate } from "../../../src/base/units/variate.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { Simulation } from "../../../src/engine/simulation.ts";
+import { ETCD_EVENTS, type EtcdEvent } from "../../../src/etcd/events.ts";
+import type { HostModel, PathModel } from "../../../src/etcd/model.ts";
+import { PeerTimers } from "../../../src/etcd/peers/timers.ts";
+import { TcpNetwork } from "../../../src/etcd/tcp/tcp.ts";
+import type { CloseReason, Listener, Socket, SocketOwner } from "../../../src/etcd/tcp/types.ts";
 
 export const MS = 1000;
 

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import type { Socket } from "../../../src/etcd/tcp/types.js";
-import { Rig, retransmissions } from "./rig.js";
+import type { Socket } from "../../../src/etcd/tcp/types.ts";
+import { Rig, retransmissions } from "./rig.ts";
 
 const send = (recorder: { socket: Socket | undefined }, item: string, bytes = 100): void =>
   recorder.socket?.send(item, bytes);

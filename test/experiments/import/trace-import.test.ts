@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, describe, expect, it } from "vitest";
-import { importTrace } from "../../../src/experiments/import/trace.js";
-import { alibaba2018 } from "../../../src/kube/traces/batch.js";
-import { tarEntry } from "../../tar-entry.js";
+import { importTrace } from "../../../src/experiments/import/trace.ts";
+import { alibaba2018 } from "../../../src/kube/traces/batch.ts";
+import { tarEntry } from "../../tar-entry.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seatrial-trace-"));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { Problem } from "../../../src/base/problem.js";
-import { BadInput } from "../../../src/experiments/input/bad-input.js";
+import type { Problem } from "../../../src/base/problem.ts";
+import { BadInput } from "../../../src/experiments/input/bad-input.ts";
 
 it("keeps the problem behind each line, and none for a line that is about no file", () => {
   const problem: Problem = {

@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
 import { parseAllDocuments } from "yaml";
-import { witnessBases } from "../../../src/assessment/challenge/witness-scenario.js";
-import { userFiles } from "../../../src/experiments/input/files.js";
-import { MISSING_SETTINGS } from "../../../src/experiments/input/incomplete-copies.js";
-import { compileAndValidate, openScenario } from "../../../src/experiments/input/open-scenario.js";
-import { scenarioText, withWholeObjects } from "../../../src/experiments/input/scenario-file.js";
-import { deployment, Project, scenario, service } from "../../remedies/patch/project.js";
+import { witnessBases } from "../../../src/assessment/challenge/witness-scenario.ts";
+import { userFiles } from "../../../src/experiments/input/files.ts";
+import { MISSING_SETTINGS } from "../../../src/experiments/input/incomplete-copies.ts";
+import { compileAndValidate, openScenario } from "../../../src/experiments/input/open-scenario.ts";
+import { scenarioText, withWholeObjects } from "../../../src/experiments/input/scenario-file.ts";
+import { deployment, Project, scenario, service } from "../../remedies/patch/project.ts";
 
 const FILE_SERVER = "      volumes: [{name: files, nfs: {server: files.default.svc, path: /}}]\n";
 const VARIABLE = "env: [{name: FILES_URL, value: 'http://files'}, {name: LOG, value: info}]\n";

@@ -3,11 +3,11 @@ import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { assessFiles } from "../../../src/app/experiments/assess.js";
-import { writeYaml } from "../../../src/kube/read/yaml.js";
-import { app, chart, type Files } from "../../check/repository/in-memory.js";
-import { isOnPath } from "../../real-api-server.js";
-import { repository } from "../../repository/render/support.js";
+import { assessFiles } from "../../../src/app/experiments/assess.ts";
+import { writeYaml } from "../../../src/kube/read/yaml.ts";
+import { app, chart, type Files } from "../../check/repository/in-memory.ts";
+import { isOnPath } from "../../real-api-server.ts";
+import { repository } from "../../repository/render/support.ts";
 
 const hook = (name: string): string => `---
 apiVersion: v1

@@ -2,25 +2,25 @@
 import { readFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { tracedSettingLines } from "../../../src/app/experiments/traced-settings.js";
-import { validateFiles } from "../../../src/app/experiments/validate.js";
-import { clustersOf } from "../../../src/cluster/model/clusters.js";
-import type { Model } from "../../../src/cluster/model/model.js";
-import { compileWith } from "../../../src/experiments/input/derived-scenario.js";
-import { userFiles, withUnwritten } from "../../../src/experiments/input/files.js";
-import { compileAndValidate, openScenario } from "../../../src/experiments/input/open-scenario.js";
-import { openStudyFile } from "../../../src/experiments/input/open-study.js";
-import { inputsHash, inputsOfScenario } from "../../../src/experiments/input/provenance.js";
-import { scenarioText } from "../../../src/experiments/input/scenario-file.js";
-import { formatProblem } from "../../../src/kube/read/problems.js";
-import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
-import { writeYaml } from "../../../src/kube/read/yaml.js";
-import { locationText } from "../../../src/report/causes.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { explainSnapshot } from "../../../src/snapshot/queries/explain-snapshot.js";
-import { withRenderedScenario } from "../../../src/snapshot/queries/open-snapshot.js";
-import { app, chart, type Files, object } from "../../check/repository/in-memory.js";
-import { repository } from "../../repository/render/support.js";
+import { tracedSettingLines } from "../../../src/app/experiments/traced-settings.ts";
+import { validateFiles } from "../../../src/app/experiments/validate.ts";
+import { clustersOf } from "../../../src/cluster/model/clusters.ts";
+import type { Model } from "../../../src/cluster/model/model.ts";
+import { compileWith } from "../../../src/experiments/input/derived-scenario.ts";
+import { userFiles, withUnwritten } from "../../../src/experiments/input/files.ts";
+import { compileAndValidate, openScenario } from "../../../src/experiments/input/open-scenario.ts";
+import { openStudyFile } from "../../../src/experiments/input/open-study.ts";
+import { inputsHash, inputsOfScenario } from "../../../src/experiments/input/provenance.ts";
+import { scenarioText } from "../../../src/experiments/input/scenario-file.ts";
+import { formatProblem } from "../../../src/kube/read/problems.ts";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
+import { writeYaml } from "../../../src/kube/read/yaml.ts";
+import { locationText } from "../../../src/report/causes.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import { explainSnapshot } from "../../../src/snapshot/queries/explain-snapshot.ts";
+import { withRenderedScenario } from "../../../src/snapshot/queries/open-snapshot.ts";
+import { app, chart, type Files, object } from "../../check/repository/in-memory.ts";
+import { repository } from "../../repository/render/support.ts";
 
 const HELM = `#!/bin/sh
 { echo "$@"; cat values-* 2>/dev/null | tr '\\n' ' '; } | tr -d '\\n' >> "$0.runs"; echo >> "$0.runs"

@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { lockFolder } from "../../../src/experiments/results/folder-lock.js";
+import { lockFolder } from "../../../src/experiments/results/folder-lock.ts";
 
 const ELSEWHERE = ".seatrial-lock-0123456789ab-7-99";
 

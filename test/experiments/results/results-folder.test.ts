@@ -11,13 +11,13 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { withoutCheckResults } from "../../../src/app/experiments/check-folder.js";
-import { BadInput } from "../../../src/experiments/input/bad-input.js";
-import { RECORD_FILE } from "../../../src/experiments/results/file-record.js";
-import { checkClaim, withResultsFolder } from "../../../src/experiments/results/results-folder.js";
-import { checkSingleResult, writeSingleResult } from "../../../src/experiments/results/single-result.js";
-import { fileSource } from "../../../src/kube/read/files.js";
-import { REDUCED_NOTICE } from "../../../src/kube/read/reduce/reduce.js";
+import { withoutCheckResults } from "../../../src/app/experiments/check-folder.ts";
+import { BadInput } from "../../../src/experiments/input/bad-input.ts";
+import { RECORD_FILE } from "../../../src/experiments/results/file-record.ts";
+import { checkClaim, withResultsFolder } from "../../../src/experiments/results/results-folder.ts";
+import { checkSingleResult, writeSingleResult } from "../../../src/experiments/results/single-result.ts";
+import { fileSource } from "../../../src/kube/read/files.ts";
+import { REDUCED_NOTICE } from "../../../src/kube/read/reduce/reduce.ts";
 
 const TABLE = "policy,replication,pod\n";
 

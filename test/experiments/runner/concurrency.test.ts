@@ -1,8 +1,8 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { range } from "d3-array";
 import { describe, expect, it } from "vitest";
-import { choose } from "../../../src/assessment/choice/choose.js";
-import { concurrently } from "../../../src/experiments/runner/concurrency.js";
+import { choose } from "../../../src/assessment/choice/choose.ts";
+import { concurrently } from "../../../src/experiments/runner/concurrency.ts";
 
 /** Later items end sooner. */
 async function afterTurns(item: number): Promise<number> {

@@ -1,6 +1,6 @@
-import type { Replication } from "../../../src/base/metrics/replication.js";
-import type { Model, ScenarioModel } from "../../../src/cluster/model/model.js";
-import { QUIET_RUN } from "../../hand-made.js";
+import type { Replication } from "../../../src/base/metrics/replication.ts";
+import type { Model, ScenarioModel } from "../../../src/cluster/model/model.ts";
+import { QUIET_RUN } from "../../hand-made.ts";
 
 /**
  * Returns a stub scenario for tests that replace the simulation with a fake. Its model has only a name, a

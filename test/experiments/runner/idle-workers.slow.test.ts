@@ -1,10 +1,10 @@
 import { threadId, type Worker } from "node:worker_threads";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { runScenario } from "../../../src/experiments/runner/experiment.js";
-import { keepingWorkers } from "../../../src/experiments/runner/idle-workers.js";
-import { type PoolOptions, runJobs, withEarlyWorkers } from "../../../src/experiments/runner/pool.js";
-import { planRuns } from "../../../src/experiments/runner/runs.js";
-import { scenarioOf, TASK } from "./fake-scenario.js";
+import { runScenario } from "../../../src/experiments/runner/experiment.ts";
+import { keepingWorkers } from "../../../src/experiments/runner/idle-workers.ts";
+import { type PoolOptions, runJobs, withEarlyWorkers } from "../../../src/experiments/runner/pool.ts";
+import { planRuns } from "../../../src/experiments/runner/runs.ts";
+import { scenarioOf, TASK } from "./fake-scenario.ts";
 
 interface Answer {
   readonly threadId: number;

@@ -1,8 +1,8 @@
 /** Tests how the job queue distributes runs among lanes (one lane per worker), using a simulated clock. */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { JobQueue } from "../../../src/experiments/runner/job-queue.js";
-import { planRuns, type RunIndex, startOrder } from "../../../src/experiments/runner/runs.js";
+import { JobQueue } from "../../../src/experiments/runner/job-queue.ts";
+import { planRuns, type RunIndex, startOrder } from "../../../src/experiments/runner/runs.ts";
 
 interface Assignment extends RunIndex {
   readonly lane: number;

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { measurement } from "../../../src/base/metrics/metric-table.js";
-import { evaluateObjectives } from "../../../src/experiments/runner/objectives.js";
-import { summarise } from "../../../src/experiments/statistics/summary.js";
-import { compileObjectives } from "../../../src/scenario/objectives.js";
-import { objective } from "../../../src/scenario/schema/scenario.js";
+import { measurement } from "../../../src/base/metrics/metric-table.ts";
+import { evaluateObjectives } from "../../../src/experiments/runner/objectives.ts";
+import { summarise } from "../../../src/experiments/statistics/summary.ts";
+import { compileObjectives } from "../../../src/scenario/objectives.ts";
+import { objective } from "../../../src/scenario/schema/scenario.ts";
 
 const WEB = "deployment/shop/web";
 

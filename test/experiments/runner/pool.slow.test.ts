@@ -4,11 +4,11 @@ import {
   type ScenarioOutcome,
   scenarioOutcome,
   scenarioPlan,
-} from "../../../src/experiments/runner/experiment.js";
-import { runJobs } from "../../../src/experiments/runner/pool.js";
-import { runPlan } from "../../../src/experiments/runner/runner.js";
-import { planRuns, type RunIndex, startOrder } from "../../../src/experiments/runner/runs.js";
-import { scenarioOf, TASK } from "./fake-scenario.js";
+} from "../../../src/experiments/runner/experiment.ts";
+import { runJobs } from "../../../src/experiments/runner/pool.ts";
+import { runPlan } from "../../../src/experiments/runner/runner.ts";
+import { planRuns, type RunIndex, startOrder } from "../../../src/experiments/runner/runs.ts";
+import { scenarioOf, TASK } from "./fake-scenario.ts";
 
 const task = TASK;
 

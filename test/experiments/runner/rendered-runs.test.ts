@@ -1,12 +1,12 @@
 import { deserialize, serialize } from "node:v8";
 import { expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { csvChunks } from "../../../src/experiments/results/csv.js";
-import { renderRun } from "../../../src/experiments/results/rendered-runs.js";
-import type { WritableRun } from "../../../src/experiments/results/run-table.js";
-import { runTablesOf } from "../../../src/experiments/results/scenario-tables.js";
-import { app, company } from "../../outages/company.js";
+import { present } from "../../../src/base/assert.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { csvChunks } from "../../../src/experiments/results/csv.ts";
+import { renderRun } from "../../../src/experiments/results/rendered-runs.ts";
+import type { WritableRun } from "../../../src/experiments/results/run-table.ts";
+import { runTablesOf } from "../../../src/experiments/results/scenario-tables.ts";
+import { app, company } from "../../outages/company.ts";
 
 it("a run of a large cluster is held in a fraction of its tables' size, and writes the same text", () => {
   const { model, policies } = company(500, app("web", 3), { controlPlane: { managed: true } });

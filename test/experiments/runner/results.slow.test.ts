@@ -5,29 +5,29 @@ import { parse } from "csv-parse/sync";
 import { stringify } from "csv-stringify/sync";
 import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { writeResult } from "../../../src/app/experiments/scenario-files.js";
-import { asTextCell } from "../../../src/base/csv-text.js";
+import { writeResult } from "../../../src/app/experiments/scenario-files.ts";
+import { asTextCell } from "../../../src/base/csv-text.ts";
 import {
   type FailureRow,
   type MetricValue,
   type Replication,
   STAGES,
-} from "../../../src/base/metrics/replication.js";
-import { derived } from "../../../src/experiments/results/columns.js";
-import { csvChunks } from "../../../src/experiments/results/csv.js";
-import { renderRun } from "../../../src/experiments/results/rendered-runs.js";
-import type { WritableRun } from "../../../src/experiments/results/run-table.js";
+} from "../../../src/base/metrics/replication.ts";
+import { derived } from "../../../src/experiments/results/columns.ts";
+import { csvChunks } from "../../../src/experiments/results/csv.ts";
+import { renderRun } from "../../../src/experiments/results/rendered-runs.ts";
+import type { WritableRun } from "../../../src/experiments/results/run-table.ts";
 import {
   type ExperimentResult,
   resultOf,
   runExperiment,
   type ScenarioOutcome,
-} from "../../../src/experiments/runner/experiment.js";
-import { evaluateObjectives } from "../../../src/experiments/runner/objectives.js";
-import { planRuns, type RunIndex } from "../../../src/experiments/runner/runs.js";
-import { constantWarnings, summarise } from "../../../src/experiments/statistics/summary.js";
-import { outputReference } from "../../docs/pages.js";
-import { replicationOf, scenarioOf, TASK } from "./fake-scenario.js";
+} from "../../../src/experiments/runner/experiment.ts";
+import { evaluateObjectives } from "../../../src/experiments/runner/objectives.ts";
+import { planRuns, type RunIndex } from "../../../src/experiments/runner/runs.ts";
+import { constantWarnings, summarise } from "../../../src/experiments/statistics/summary.ts";
+import { outputReference } from "../../docs/pages.ts";
+import { replicationOf, scenarioOf, TASK } from "./fake-scenario.ts";
 
 const noStages = Object.fromEntries(STAGES.map((stage) => [stage, null])) as FailureRow["stages"];
 

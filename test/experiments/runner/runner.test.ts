@@ -2,13 +2,13 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { BadInput } from "../../../src/experiments/input/bad-input.js";
-import { scenarioPlan } from "../../../src/experiments/runner/experiment.js";
-import { FileJournal } from "../../../src/experiments/runner/journal.js";
-import { journalFolder } from "../../../src/experiments/runner/journal-folder.js";
-import { runPlan } from "../../../src/experiments/runner/runner.js";
-import { planRuns, resultsOf } from "../../../src/experiments/runner/runs.js";
-import { scenarioOf, TASK } from "./fake-scenario.js";
+import { BadInput } from "../../../src/experiments/input/bad-input.ts";
+import { scenarioPlan } from "../../../src/experiments/runner/experiment.ts";
+import { FileJournal } from "../../../src/experiments/runner/journal.ts";
+import { journalFolder } from "../../../src/experiments/runner/journal-folder.ts";
+import { runPlan } from "../../../src/experiments/runner/runner.ts";
+import { planRuns, resultsOf } from "../../../src/experiments/runner/runs.ts";
+import { scenarioOf, TASK } from "./fake-scenario.ts";
 
 const planOf = (keep: (replication: number) => number) =>
   scenarioPlan(scenarioOf(["ok"], 4), planRuns(1, 4), (_, { replication }) => keep(replication));

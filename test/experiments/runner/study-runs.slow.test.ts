@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
-import { writeTables } from "../../../src/experiments/results/csv.js";
-import { readStudyRuns, runRowOf, runTables } from "../../../src/experiments/results/study-runs.js";
-import { heldRun, resultsOf } from "../../../src/experiments/runner/runs.js";
+import { writeTables } from "../../../src/experiments/results/csv.ts";
+import { readStudyRuns, runRowOf, runTables } from "../../../src/experiments/results/study-runs.ts";
+import { heldRun, resultsOf } from "../../../src/experiments/runner/runs.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seatrial-"));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { workOfRuns } from "../../../src/experiments/runner/work-estimate.js";
-import { specOf, textOf } from "../../assessment/challenge/support.js";
-import { compiledOf } from "../../cluster/scenarios.js";
-import { app } from "../../outages/company.js";
+import { workOfRuns } from "../../../src/experiments/runner/work-estimate.ts";
+import { specOf, textOf } from "../../assessment/challenge/support.ts";
+import { compiledOf } from "../../cluster/scenarios.ts";
+import { app } from "../../outages/company.ts";
 
 const scenarioOf = (replicas: number, horizon: string, workload: object = {}) =>
   compiledOf(textOf(specOf(app("web", replicas), { horizon }, workload, { a: 2, b: 2, c: 1 })));

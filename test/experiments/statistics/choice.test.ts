@@ -1,18 +1,18 @@
 /** Tests the choice among candidates, what counts as clearly better, and what counts as doing less of the work. */
 import { describe, expect, it } from "vitest";
-import { studyChoice } from "../../../src/assessment/choice/variants/variant-choice.js";
-import { judgeVerdicts } from "../../../src/assessment/judgement/judge-scenario.js";
-import { measurement } from "../../../src/base/metrics/metric-table.js";
-import type { MetricValue } from "../../../src/base/metrics/replication.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { policyRankings, studyRankings } from "../../../src/experiments/results/rankings.js";
-import { evaluateObjectives } from "../../../src/experiments/runner/objectives.js";
-import { chooseByCriteria, measured, meetingObjectives } from "../../../src/experiments/statistics/choice.js";
-import { isClearlyLower } from "../../../src/experiments/statistics/clearly-better.js";
-import { placingAsMuch } from "../../../src/experiments/statistics/placed-work.js";
-import { StudySummariser } from "../../../src/experiments/statistics/study-summary.js";
-import { summarise } from "../../../src/experiments/statistics/summary.js";
-import { studyAnswer } from "../../../src/report/summary/variants.js";
+import { studyChoice } from "../../../src/assessment/choice/variants/variant-choice.ts";
+import { judgeVerdicts } from "../../../src/assessment/judgement/judge-scenario.ts";
+import { measurement } from "../../../src/base/metrics/metric-table.ts";
+import type { MetricValue } from "../../../src/base/metrics/replication.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { policyRankings, studyRankings } from "../../../src/experiments/results/rankings.ts";
+import { evaluateObjectives } from "../../../src/experiments/runner/objectives.ts";
+import { chooseByCriteria, measured, meetingObjectives } from "../../../src/experiments/statistics/choice.ts";
+import { isClearlyLower } from "../../../src/experiments/statistics/clearly-better.ts";
+import { placingAsMuch } from "../../../src/experiments/statistics/placed-work.ts";
+import { StudySummariser } from "../../../src/experiments/statistics/study-summary.ts";
+import { summarise } from "../../../src/experiments/statistics/summary.ts";
+import { studyAnswer } from "../../../src/report/summary/variants.ts";
 
 describe("the choice among candidates", () => {
   const objective = { metric: "rto", of: "*", atMost: 60 };

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
-import { luckOf, weaknessOf } from "../../../src/assessment/choice/weakness.js";
-import { measurement } from "../../../src/base/metrics/metric-table.js";
-import { evaluateObjectives } from "../../../src/experiments/runner/objectives.js";
-import { workingAsMuch } from "../../../src/experiments/statistics/placed-work.js";
-import { recoveriesOf, slowerRecovery } from "../../../src/experiments/statistics/slower-recovery.js";
-import { summarise } from "../../../src/experiments/statistics/summary.js";
-import type { FailureOutcome } from "../../../src/outages/types.js";
-import { resultOf, specOf, ZONE } from "../../assessment/challenge/support.js";
-import { serviceOf, workloadOf } from "../../small-scenario.js";
+import { luckOf, weaknessOf } from "../../../src/assessment/choice/weakness.ts";
+import { measurement } from "../../../src/base/metrics/metric-table.ts";
+import { evaluateObjectives } from "../../../src/experiments/runner/objectives.ts";
+import { workingAsMuch } from "../../../src/experiments/statistics/placed-work.ts";
+import { recoveriesOf, slowerRecovery } from "../../../src/experiments/statistics/slower-recovery.ts";
+import { summarise } from "../../../src/experiments/statistics/summary.ts";
+import type { FailureOutcome } from "../../../src/outages/types.ts";
+import { resultOf, specOf, ZONE } from "../../assessment/challenge/support.ts";
+import { serviceOf, workloadOf } from "../../small-scenario.ts";
 
 const lossAt = (at: string, centre = "a") => ({ failures: [{ kind: "power", scope: { centre }, at }] });
 

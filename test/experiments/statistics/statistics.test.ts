@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../../src/engine/random.js";
+import { RandomStreams } from "../../../src/engine/random.ts";
 import {
   holmCorrected,
   meanInterval,
@@ -10,7 +10,7 @@ import {
   studentProbability,
   studentQuantile,
   zeroFailureUpper95,
-} from "../../../src/experiments/statistics/statistics.js";
+} from "../../../src/experiments/statistics/statistics.ts";
 
 const seen = (...values: number[]): Observation[] => values.map((value) => ({ value, censored: false }));
 const OPEN = { low: null, high: null };

@@ -1,11 +1,11 @@
 /** Tests the number of runs that would settle a tie, and the rule that adds runs, against theory. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { scenarioMetric } from "../../../src/base/metrics/metric-table.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { normalQuantile } from "../../../src/engine/special-functions.js";
-import { type Contest, isSettled, rankAll } from "../../../src/experiments/statistics/ranking.js";
-import { rankingSentences, tieSentences } from "../../../src/report/summary/ranking-text.js";
+import { present } from "../../../src/base/assert.ts";
+import { scenarioMetric } from "../../../src/base/metrics/metric-table.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { normalQuantile } from "../../../src/engine/special-functions.ts";
+import { type Contest, isSettled, rankAll } from "../../../src/experiments/statistics/ranking.ts";
+import { rankingSentences, tieSentences } from "../../../src/report/summary/ranking-text.ts";
 
 /** A negative value is censored. */
 function contestOf(values: Readonly<Record<string, readonly number[]>>): Contest {

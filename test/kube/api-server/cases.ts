@@ -3,8 +3,8 @@
  * server's response to it.
  */
 import { readFileSync } from "node:fs";
-import { Problems } from "../../../src/kube/read/problems.js";
-import { readYaml } from "../../../src/kube/read/yaml-reader.js";
+import { Problems } from "../../../src/kube/read/problems.ts";
+import { readYaml } from "../../../src/kube/read/yaml-reader.ts";
 
 /** Returns the URL of a file in this folder. */
 export const fileOf = (name: string): URL => new URL(name, import.meta.url);

@@ -1,6 +1,6 @@
 /** Sends manifests to a real API server behind `kubectl proxy`, to record its responses. */
 
-import type { Manifest } from "./cases.js";
+import type { Manifest } from "./cases.ts";
 
 const PLURALS: Readonly<Record<string, string>> = {
   Ingress: "ingresses",

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { allocatableOf, type NodeSettings } from "../../../src/kube/machines/allocatable.js";
-import { machineType, machineTypes } from "../../../src/kube/machines/catalogue.js";
-import { priceOf } from "../../../src/kube/machines/prices.js";
-import { readPrices } from "../../../src/kube/read/prices.js";
-import { formatProblem, Problems } from "../../../src/kube/read/problems.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { memory } from "../../scenario/support.js";
+import { allocatableOf, type NodeSettings } from "../../../src/kube/machines/allocatable.ts";
+import { machineType, machineTypes } from "../../../src/kube/machines/catalogue.ts";
+import { priceOf } from "../../../src/kube/machines/prices.ts";
+import { readPrices } from "../../../src/kube/read/prices.ts";
+import { formatProblem, Problems } from "../../../src/kube/read/problems.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import { memory } from "../../scenario/support.ts";
 
 function allocatable(name: string, settings?: NodeSettings): Record<string, string> {
   const type = machineType(name);

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
-import type { KubernetesObject } from "../../../src/kube/api/objects.js";
-import { podAffinityTermsOf, preStopSeconds } from "../../../src/kube/api/pods.js";
-import { readManifests } from "../../../src/kube/read/manifests.js";
-import { OPERATORS } from "../../../src/kube/read/operators/registry.js";
-import { Problems } from "../../../src/kube/read/problems.js";
-import { reducedManifest } from "../../../src/kube/read/reduce/reduce.js";
-import { readYaml } from "../../../src/kube/read/yaml-reader.js";
-import { isWorkload, podSpecOf, workloadSize } from "../../../src/kube/rules/workload-kinds.js";
-import { expectProblems, messagesFor, problemsIn } from "../helpers.js";
+import type { KubernetesObject } from "../../../src/kube/api/objects.ts";
+import { podAffinityTermsOf, preStopSeconds } from "../../../src/kube/api/pods.ts";
+import { readManifests } from "../../../src/kube/read/manifests.ts";
+import { OPERATORS } from "../../../src/kube/read/operators/registry.ts";
+import { Problems } from "../../../src/kube/read/problems.ts";
+import { reducedManifest } from "../../../src/kube/read/reduce/reduce.ts";
+import { readYaml } from "../../../src/kube/read/yaml-reader.ts";
+import { isWorkload, podSpecOf, workloadSize } from "../../../src/kube/rules/workload-kinds.ts";
+import { expectProblems, messagesFor, problemsIn } from "../helpers.ts";
 
 const resource = (type: string, spec: string, metadata = "name: x"): string => {
   const [apiVersion, kind] = type.split(" ");

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { budgetStatus } from "../../../src/kube/rules/disruption-budgets.js";
-import { evictionVerdict, isEvictedByDrain } from "../../../src/kube/rules/eviction.js";
+import { budgetStatus } from "../../../src/kube/rules/disruption-budgets.ts";
+import { evictionVerdict, isEvictedByDrain } from "../../../src/kube/rules/eviction.ts";
 
 describe("the status of a disruption budget", () => {
   it.each([

@@ -4,11 +4,11 @@ import type {
   PendingReasons,
   ReasonCode,
   SchedulerReason,
-} from "../../../src/base/metrics/pending-reasons.js";
-import { type Binding, bindingOf } from "../../../src/outages/diagnosis/binding.js";
-import { moreNodesHelp } from "../../../src/outages/diagnosis/rejections.js";
-import { pendingAdvice } from "../../../src/remedies/list/rejections.js";
-import { rootText } from "../../../src/report/phrases/roots.js";
+} from "../../../src/base/metrics/pending-reasons.ts";
+import { type Binding, bindingOf } from "../../../src/outages/diagnosis/binding.ts";
+import { moreNodesHelp } from "../../../src/outages/diagnosis/rejections.ts";
+import { pendingAdvice } from "../../../src/remedies/list/rejections.ts";
+import { rootText } from "../../../src/report/phrases/roots.ts";
 
 function reasonOf(word: string): SchedulerReason {
   if (word === "cpu" || word === "memory") return { code: "resource", resource: word, reason: word };

@@ -1,15 +1,15 @@
 /** Tests how a diagnosis follows hand-made facts to a root cause, blames a field, and says so. */
 import { describe, expect, it } from "vitest";
-import type { CauseFacts } from "../../../src/base/metrics/cause-facts.js";
-import { type CauseRow, rowsWithin } from "../../../src/base/metrics/causes.js";
-import type { ConditionRow } from "../../../src/base/metrics/conditions.js";
-import type { Obstacle } from "../../../src/base/metrics/pending-reasons.js";
-import { diagnose, diagnoseOutage } from "../../../src/outages/diagnosis/diagnose.js";
-import { mainCause } from "../../../src/outages/diagnosis/main-cause.js";
-import type { Root } from "../../../src/outages/diagnosis/types.js";
-import { adviceFor } from "../../../src/remedies/list/list.js";
-import { chainText, rootText } from "../../../src/report/phrases/roots.js";
-import { causeRow, conditionRow, DB, SERVICE, seconds, WEB } from "../../hand-made.js";
+import type { CauseFacts } from "../../../src/base/metrics/cause-facts.ts";
+import { type CauseRow, rowsWithin } from "../../../src/base/metrics/causes.ts";
+import type { ConditionRow } from "../../../src/base/metrics/conditions.ts";
+import type { Obstacle } from "../../../src/base/metrics/pending-reasons.ts";
+import { diagnose, diagnoseOutage } from "../../../src/outages/diagnosis/diagnose.ts";
+import { mainCause } from "../../../src/outages/diagnosis/main-cause.ts";
+import type { Root } from "../../../src/outages/diagnosis/types.ts";
+import { adviceFor } from "../../../src/remedies/list/list.ts";
+import { chainText, rootText } from "../../../src/report/phrases/roots.ts";
+import { causeRow, conditionRow, DB, SERVICE, seconds, WEB } from "../../hand-made.ts";
 
 const NO_RULE = { kind: "noRule", domain: "zone" } as const;
 const PINNED = { kind: "pinned", rules: ["nodeSelector", "volumes"] } as const;

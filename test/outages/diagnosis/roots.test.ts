@@ -1,9 +1,9 @@
 /** Each case has one reason for its outage. The diagnosis must blame that setting, and give advice that can help. */
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import { roundedStages } from "../../../src/outages/diagnosis/stages.js";
-import { rankCauses } from "../../../src/report/causes.js";
-import { app, type Parts, run } from "../../cluster/requests/runs.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { roundedStages } from "../../../src/outages/diagnosis/stages.ts";
+import { rankCauses } from "../../../src/report/causes.ts";
+import { app, type Parts, run } from "../../cluster/requests/runs.ts";
 
 const ZONE = "topology.kubernetes.io/zone";
 const LINUX = `affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions: [{ key: kubernetes.io/os, operator: In, values: [linux] }] }] } } }`;

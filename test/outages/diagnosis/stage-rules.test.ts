@@ -1,17 +1,17 @@
 /** Tests the stages of hand-made outages. The failure is at 100s, and the stages of its row count from then. */
 import { describe, expect, it } from "vitest";
-import type { CauseRow } from "../../../src/base/metrics/causes.js";
-import type { ConditionRow } from "../../../src/base/metrics/conditions.js";
-import type { UserStage } from "../../../src/base/metrics/recovery-breakdown.js";
-import type { FailureRow } from "../../../src/base/metrics/replication.js";
+import type { CauseRow } from "../../../src/base/metrics/causes.ts";
+import type { ConditionRow } from "../../../src/base/metrics/conditions.ts";
+import type { UserStage } from "../../../src/base/metrics/recovery-breakdown.ts";
+import type { FailureRow } from "../../../src/base/metrics/replication.ts";
 import {
   type OutageStage,
   replacementStages,
   stagesOf,
   type TimedStage,
-} from "../../../src/outages/diagnosis/stages.js";
-import type { Diagnosis, Root } from "../../../src/outages/diagnosis/types.js";
-import { outageText, shownStages } from "../../../src/report/phrases/stages.js";
+} from "../../../src/outages/diagnosis/stages.ts";
+import type { Diagnosis, Root } from "../../../src/outages/diagnosis/types.ts";
+import { outageText, shownStages } from "../../../src/report/phrases/stages.ts";
 import {
   causeRow,
   conditionRow,
@@ -22,7 +22,7 @@ import {
   spansEndingAt,
   stagesAt,
   WEB,
-} from "../../hand-made.js";
+} from "../../hand-made.ts";
 
 const textOf = (stages: readonly TimedStage[]): string =>
   stages

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { stagesOf } from "../../../src/outages/diagnosis/stages.js";
-import { DB, run, service, workload } from "../../cluster/applications/harness.js";
+import { stagesOf } from "../../../src/outages/diagnosis/stages.ts";
+import { DB, run, service, workload } from "../../cluster/applications/harness.ts";
 
 describe("The outage of a drained primary", () => {
   it.each([

@@ -1,11 +1,11 @@
 /** Each case provokes one bad state, and checks its diagnosis. The remedy that it names must then end the state. */
 import { describe, expect, it } from "vitest";
-import type { Replication } from "../../../src/base/metrics/replication.js";
-import { MINUTE } from "../../../src/base/units/time.js";
-import { diagnose } from "../../../src/outages/diagnosis/diagnose.js";
-import { type ExplainedState, explainStates } from "../../../src/report/states.js";
-import { type App, app, type Parts, run } from "../../cluster/requests/runs.js";
-import { runFacts } from "../../hand-made.js";
+import type { Replication } from "../../../src/base/metrics/replication.ts";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import { diagnose } from "../../../src/outages/diagnosis/diagnose.ts";
+import { type ExplainedState, explainStates } from "../../../src/report/states.ts";
+import { type App, app, type Parts, run } from "../../cluster/requests/runs.ts";
+import { runFacts } from "../../hand-made.ts";
 
 const MANAGED = "controlPlane: { managed: true }";
 const ROLLOUT = "rollouts: [{ at: 2m, deployment: default/web, change: template }]";

@@ -1,14 +1,14 @@
 /** Tests the waits that components report, and the diagnoses that follow them. */
 import { describe, expect, it } from "vitest";
-import type { Replication } from "../../../src/base/metrics/replication.js";
-import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { WaitLog } from "../../../src/cluster/results/wait-log.js";
-import { evaluateObjectives } from "../../../src/experiments/runner/objectives.js";
-import { summarise } from "../../../src/experiments/statistics/summary.js";
-import { explainStates } from "../../../src/report/states.js";
-import { summaryOf } from "../../../src/report/summary/summary.js";
-import { app, type Parts, run } from "../../cluster/requests/runs.js";
-import { runFacts, trialFacts } from "../../hand-made.js";
+import type { Replication } from "../../../src/base/metrics/replication.ts";
+import { MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import { WaitLog } from "../../../src/cluster/results/wait-log.ts";
+import { evaluateObjectives } from "../../../src/experiments/runner/objectives.ts";
+import { summarise } from "../../../src/experiments/statistics/summary.ts";
+import { explainStates } from "../../../src/report/states.ts";
+import { summaryOf } from "../../../src/report/summary/summary.ts";
+import { app, type Parts, run } from "../../cluster/requests/runs.ts";
+import { runFacts, trialFacts } from "../../hand-made.ts";
 
 const WEB = "deployment/default/web";
 const MANAGED = "controlPlane: { managed: true }";

@@ -3,15 +3,15 @@
  * not reused for a pod to which it does not apply.
  */
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../../src/engine/random.js";
-import type { Taint } from "../../../src/kube/api/tolerations.js";
-import { SchedulingFramework } from "../../../src/policies/framework/framework.js";
-import { Nominator } from "../../../src/policies/framework/nominator.js";
-import type { PluginFactory } from "../../../src/policies/framework/plugin.js";
-import { defaultProfile } from "../../../src/policies/profiles.js";
-import { registryWith } from "../../../src/policies/registry.js";
-import { LABEL_HOSTNAME, LABEL_ZONE } from "../../../src/topology/topology.js";
-import { SmallCluster, selector, spreadOver, type TestPod, term } from "../small-cluster.js";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import type { Taint } from "../../../src/kube/api/tolerations.ts";
+import { SchedulingFramework } from "../../../src/policies/framework/framework.ts";
+import { Nominator } from "../../../src/policies/framework/nominator.ts";
+import type { PluginFactory } from "../../../src/policies/framework/plugin.ts";
+import { defaultProfile } from "../../../src/policies/profiles.ts";
+import { registryWith } from "../../../src/policies/registry.ts";
+import { LABEL_HOSTNAME, LABEL_ZONE } from "../../../src/topology/topology.ts";
+import { SmallCluster, selector, spreadOver, type TestPod, term } from "../small-cluster.ts";
 
 const TAINT: Taint = { key: "dedicated", value: "data", effect: "NoSchedule" };
 const node = (name: string) => ({ name, labels: { [LABEL_HOSTNAME]: name, [LABEL_ZONE]: name } });

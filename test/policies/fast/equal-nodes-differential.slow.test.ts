@@ -3,17 +3,17 @@
  * reuses most stored scores from one pod to the next. It must choose the same nodes as the reference scan.
  */
 import { describe, expect, it } from "vitest";
-import { fromWhole } from "../../../src/base/units/quantity.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { SchedulingFramework } from "../../../src/policies/framework/framework.js";
-import { compileNode } from "../../../src/policies/framework/node.js";
-import { Nominator } from "../../../src/policies/framework/nominator.js";
-import type { PodInfo } from "../../../src/policies/framework/pod-info.js";
-import { defaultProfile } from "../../../src/policies/profiles.js";
-import { registryWith } from "../../../src/policies/registry.js";
-import { LABEL_HOSTNAME, LABEL_ZONE } from "../../../src/topology/topology.js";
-import { gateOrNightly } from "../../base/sample-size.js";
-import { SmallCluster, selector } from "../small-cluster.js";
+import { fromWhole } from "../../../src/base/units/quantity.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { SchedulingFramework } from "../../../src/policies/framework/framework.ts";
+import { compileNode } from "../../../src/policies/framework/node.ts";
+import { Nominator } from "../../../src/policies/framework/nominator.ts";
+import type { PodInfo } from "../../../src/policies/framework/pod-info.ts";
+import { defaultProfile } from "../../../src/policies/profiles.ts";
+import { registryWith } from "../../../src/policies/registry.ts";
+import { LABEL_HOSTNAME, LABEL_ZONE } from "../../../src/topology/topology.ts";
+import { gateOrNightly } from "../../base/sample-size.ts";
+import { SmallCluster, selector } from "../small-cluster.ts";
 
 const NODES = gateOrNightly(200, 400);
 const STEPS = 2.25 * NODES;

@@ -5,24 +5,24 @@
  * runs the plugins on one node after another.
  */
 import { describe, expect, it, vi } from "vitest";
-import { fromWhole } from "../../../src/base/units/quantity.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import type { TopologySpreadConstraint } from "../../../src/kube/api/affinity.js";
-import type { Labels } from "../../../src/kube/api/metadata.js";
-import type { Taint } from "../../../src/kube/api/tolerations.js";
-import { DEFAULT_NODE_RESOURCES_FIT_ARGS as FIT } from "../../../src/policies/args.js";
-import { FastScan } from "../../../src/policies/fast/fast-scan.js";
-import type { Decision } from "../../../src/policies/framework/decision.js";
-import { SchedulingFramework } from "../../../src/policies/framework/framework.js";
-import { compileNode } from "../../../src/policies/framework/node.js";
-import { Nominator } from "../../../src/policies/framework/nominator.js";
-import type { PodInfo } from "../../../src/policies/framework/pod-info.js";
-import type { ProfileSpec } from "../../../src/policies/framework/profile-spec.js";
-import { defaultProfile } from "../../../src/policies/profiles.js";
-import { registryWith } from "../../../src/policies/registry.js";
-import { LABEL_HOSTNAME, LABEL_ZONE } from "../../../src/topology/topology.js";
-import { gateOrNightly } from "../../base/sample-size.js";
-import { SmallCluster, selector, spreadOver, type TestPod, term } from "../small-cluster.js";
+import { fromWhole } from "../../../src/base/units/quantity.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import type { TopologySpreadConstraint } from "../../../src/kube/api/affinity.ts";
+import type { Labels } from "../../../src/kube/api/metadata.ts";
+import type { Taint } from "../../../src/kube/api/tolerations.ts";
+import { DEFAULT_NODE_RESOURCES_FIT_ARGS as FIT } from "../../../src/policies/args.ts";
+import { FastScan } from "../../../src/policies/fast/fast-scan.ts";
+import type { Decision } from "../../../src/policies/framework/decision.ts";
+import { SchedulingFramework } from "../../../src/policies/framework/framework.ts";
+import { compileNode } from "../../../src/policies/framework/node.ts";
+import { Nominator } from "../../../src/policies/framework/nominator.ts";
+import type { PodInfo } from "../../../src/policies/framework/pod-info.ts";
+import type { ProfileSpec } from "../../../src/policies/framework/profile-spec.ts";
+import { defaultProfile } from "../../../src/policies/profiles.ts";
+import { registryWith } from "../../../src/policies/registry.ts";
+import { LABEL_HOSTNAME, LABEL_ZONE } from "../../../src/topology/topology.ts";
+import { gateOrNightly } from "../../base/sample-size.ts";
+import { SmallCluster, selector, spreadOver, type TestPod, term } from "../small-cluster.ts";
 
 const NODES = gateOrNightly(130, 240);
 const STEPS = gateOrNightly(1_000, 2_000);

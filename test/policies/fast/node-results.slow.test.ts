@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { NodeResults, ResultTable } from "../../../src/policies/fast/node-results.js";
-import { SmallCluster } from "../small-cluster.js";
+import { NodeResults, ResultTable } from "../../../src/policies/fast/node-results.ts";
+import { SmallCluster } from "../small-cluster.ts";
 
 const STORED = 7;
 

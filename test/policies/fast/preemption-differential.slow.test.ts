@@ -5,24 +5,24 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { fromWhole } from "../../../src/base/units/quantity.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import type { Labels } from "../../../src/kube/api/metadata.js";
-import { compileMatchLabels } from "../../../src/kube/api/selectors.js";
-import { GPU_MILLI } from "../../../src/kube/api/well-known.js";
-import { FastScan } from "../../../src/policies/fast/fast-scan.js";
-import type { Decision } from "../../../src/policies/framework/decision.js";
-import { SchedulingFramework } from "../../../src/policies/framework/framework.js";
-import { compileNode } from "../../../src/policies/framework/node.js";
-import { Nominator } from "../../../src/policies/framework/nominator.js";
-import type { PluginFactory } from "../../../src/policies/framework/plugin.js";
-import type { PodInfo } from "../../../src/policies/framework/pod-info.js";
-import type { PostFilterResult } from "../../../src/policies/framework/post-filter.js";
-import { defaultProfile } from "../../../src/policies/profiles.js";
-import { registryWith } from "../../../src/policies/registry.js";
-import { LABEL_HOSTNAME, LABEL_ZONE } from "../../../src/topology/topology.js";
-import { gateOrNightly } from "../../base/sample-size.js";
-import { affinity, SmallCluster, selector, spreadOver, type TestPod, term } from "../small-cluster.js";
+import { fromWhole } from "../../../src/base/units/quantity.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import type { Labels } from "../../../src/kube/api/metadata.ts";
+import { compileMatchLabels } from "../../../src/kube/api/selectors.ts";
+import { GPU_MILLI } from "../../../src/kube/api/well-known.ts";
+import { FastScan } from "../../../src/policies/fast/fast-scan.ts";
+import type { Decision } from "../../../src/policies/framework/decision.ts";
+import { SchedulingFramework } from "../../../src/policies/framework/framework.ts";
+import { compileNode } from "../../../src/policies/framework/node.ts";
+import { Nominator } from "../../../src/policies/framework/nominator.ts";
+import type { PluginFactory } from "../../../src/policies/framework/plugin.ts";
+import type { PodInfo } from "../../../src/policies/framework/pod-info.ts";
+import type { PostFilterResult } from "../../../src/policies/framework/post-filter.ts";
+import { defaultProfile } from "../../../src/policies/profiles.ts";
+import { registryWith } from "../../../src/policies/registry.ts";
+import { LABEL_HOSTNAME, LABEL_ZONE } from "../../../src/topology/topology.ts";
+import { gateOrNightly } from "../../base/sample-size.ts";
+import { affinity, SmallCluster, selector, spreadOver, type TestPod, term } from "../small-cluster.ts";
 
 const STEPS = gateOrNightly(180, 400);
 /** The number of random runs per test case. `npm run nightly` raises it. */

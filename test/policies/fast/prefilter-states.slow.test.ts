@@ -4,13 +4,13 @@
  */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { ClusterGroups } from "../../../src/policies/fast/cluster-groups.js";
-import { compileNode } from "../../../src/policies/framework/node.js";
-import { interPodAffinity } from "../../../src/policies/kubernetes/inter-pod-affinity.js";
-import { podTopologySpread } from "../../../src/policies/kubernetes/pod-topology-spread.js";
-import { gateOrNightly } from "../../base/sample-size.js";
-import { NAMESPACES, nodes, pods } from "../random-clusters.js";
-import { SmallCluster } from "../small-cluster.js";
+import { ClusterGroups } from "../../../src/policies/fast/cluster-groups.ts";
+import { compileNode } from "../../../src/policies/framework/node.ts";
+import { interPodAffinity } from "../../../src/policies/kubernetes/inter-pod-affinity.ts";
+import { podTopologySpread } from "../../../src/policies/kubernetes/pod-topology-spread.ts";
+import { gateOrNightly } from "../../base/sample-size.ts";
+import { NAMESPACES, nodes, pods } from "../random-clusters.ts";
+import { SmallCluster } from "../small-cluster.ts";
 
 const RUNS = gateOrNightly(45, 150);
 const RULES = { spread: true, affinity: true };

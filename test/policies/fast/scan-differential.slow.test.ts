@@ -4,27 +4,27 @@
  */
 import * as fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
-import { fromWhole } from "../../../src/base/units/quantity.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import type { Labels } from "../../../src/kube/api/metadata.js";
-import type { Volume } from "../../../src/kube/api/pods.js";
-import type { Taint } from "../../../src/kube/api/tolerations.js";
-import { FastScan } from "../../../src/policies/fast/fast-scan.js";
-import type { Decision } from "../../../src/policies/framework/decision.js";
-import { SchedulingFramework } from "../../../src/policies/framework/framework.js";
-import { compileNode } from "../../../src/policies/framework/node.js";
-import { Nominator } from "../../../src/policies/framework/nominator.js";
-import type { PluginFactory } from "../../../src/policies/framework/plugin.js";
-import type { PodInfo } from "../../../src/policies/framework/pod-info.js";
-import type { ProfileSpec } from "../../../src/policies/framework/profile-spec.js";
-import { definePolicy } from "../../../src/policies/policy.js";
-import { defaultProfile, withPolicy } from "../../../src/policies/profiles.js";
-import { registryWith } from "../../../src/policies/registry.js";
-import { LABEL_HOSTNAME, LABEL_ZONE } from "../../../src/topology/topology.js";
-import { gateOrNightly } from "../../base/sample-size.js";
-import { NAMESPACES, pods as podsWith } from "../random-clusters.js";
-import { SmallCluster, selector, type TestPod } from "../small-cluster.js";
-import { claim, csiNode, storageClass, tableOf, volume, within } from "../small-volumes.js";
+import { fromWhole } from "../../../src/base/units/quantity.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import type { Labels } from "../../../src/kube/api/metadata.ts";
+import type { Volume } from "../../../src/kube/api/pods.ts";
+import type { Taint } from "../../../src/kube/api/tolerations.ts";
+import { FastScan } from "../../../src/policies/fast/fast-scan.ts";
+import type { Decision } from "../../../src/policies/framework/decision.ts";
+import { SchedulingFramework } from "../../../src/policies/framework/framework.ts";
+import { compileNode } from "../../../src/policies/framework/node.ts";
+import { Nominator } from "../../../src/policies/framework/nominator.ts";
+import type { PluginFactory } from "../../../src/policies/framework/plugin.ts";
+import type { PodInfo } from "../../../src/policies/framework/pod-info.ts";
+import type { ProfileSpec } from "../../../src/policies/framework/profile-spec.ts";
+import { definePolicy } from "../../../src/policies/policy.ts";
+import { defaultProfile, withPolicy } from "../../../src/policies/profiles.ts";
+import { registryWith } from "../../../src/policies/registry.ts";
+import { LABEL_HOSTNAME, LABEL_ZONE } from "../../../src/topology/topology.ts";
+import { gateOrNightly } from "../../base/sample-size.ts";
+import { NAMESPACES, pods as podsWith } from "../random-clusters.ts";
+import { SmallCluster, selector, type TestPod } from "../small-cluster.ts";
+import { claim, csiNode, storageClass, tableOf, volume, within } from "../small-volumes.ts";
 
 const TAINTS: readonly (readonly Taint[])[] = [
   [],

@@ -3,36 +3,36 @@
  * must equal those of plain scans over all volumes and nodes.
  */
 import { describe, expect, it, vi } from "vitest";
-import { fromWhole } from "../../../src/base/units/quantity.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { ClusterGroups } from "../../../src/policies/fast/cluster-groups.js";
-import { FastScan } from "../../../src/policies/fast/fast-scan.js";
-import type { Decision, Rejection } from "../../../src/policies/framework/decision.js";
-import { SchedulingFramework } from "../../../src/policies/framework/framework.js";
-import { compileNode } from "../../../src/policies/framework/node.js";
-import { Nominator } from "../../../src/policies/framework/nominator.js";
-import { Overlay } from "../../../src/policies/framework/overlay.js";
-import type { PodInfo } from "../../../src/policies/framework/pod-info.js";
-import type { NodeInfo } from "../../../src/policies/framework/view.js";
-import type { VolumeTable } from "../../../src/policies/framework/volumes.js";
+import { fromWhole } from "../../../src/base/units/quantity.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { ClusterGroups } from "../../../src/policies/fast/cluster-groups.ts";
+import { FastScan } from "../../../src/policies/fast/fast-scan.ts";
+import type { Decision, Rejection } from "../../../src/policies/framework/decision.ts";
+import { SchedulingFramework } from "../../../src/policies/framework/framework.ts";
+import { compileNode } from "../../../src/policies/framework/node.ts";
+import { Nominator } from "../../../src/policies/framework/nominator.ts";
+import { Overlay } from "../../../src/policies/framework/overlay.ts";
+import type { PodInfo } from "../../../src/policies/framework/pod-info.ts";
+import type { NodeInfo } from "../../../src/policies/framework/view.ts";
+import type { VolumeTable } from "../../../src/policies/framework/volumes.ts";
 import {
   classifyClaims,
   findPodVolumes,
   volumeBinding,
-} from "../../../src/policies/kubernetes/volume-binding.js";
+} from "../../../src/policies/kubernetes/volume-binding.ts";
 import {
   classOf,
   findMatchingVolume,
   SELECTED_NODE,
-} from "../../../src/policies/kubernetes/volume-claims.js";
-import { bindPodVolumes } from "../../../src/policies/kubernetes/volume-controller.js";
-import { volumeRestrictions } from "../../../src/policies/kubernetes/volume-restrictions.js";
-import { defaultProfile } from "../../../src/policies/profiles.js";
-import { registryWith } from "../../../src/policies/registry.js";
-import { gateOrNightly } from "../../base/sample-size.js";
-import { RandomVolumes } from "../random-volumes.js";
-import { SmallCluster } from "../small-cluster.js";
-import { tableOf } from "../small-volumes.js";
+} from "../../../src/policies/kubernetes/volume-claims.ts";
+import { bindPodVolumes } from "../../../src/policies/kubernetes/volume-controller.ts";
+import { volumeRestrictions } from "../../../src/policies/kubernetes/volume-restrictions.ts";
+import { defaultProfile } from "../../../src/policies/profiles.ts";
+import { registryWith } from "../../../src/policies/registry.ts";
+import { gateOrNightly } from "../../base/sample-size.ts";
+import { RandomVolumes } from "../random-volumes.ts";
+import { SmallCluster } from "../small-cluster.ts";
+import { tableOf } from "../small-volumes.ts";
 
 /** A cluster in which pods with claims come and go, and nodes and volumes change. */
 class VolumeRun {

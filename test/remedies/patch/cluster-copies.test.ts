@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { generatedDocument } from "../../../src/kube/read/yaml-document.js";
-import { editsForCopies, weakestCopies } from "../../../src/remedies/manifests/cluster-copies.js";
-import { type Edit, manifestKey } from "../../../src/remedies/manifests/edits.js";
+import { generatedDocument } from "../../../src/kube/read/yaml-document.ts";
+import { editsForCopies, weakestCopies } from "../../../src/remedies/manifests/cluster-copies.ts";
+import { type Edit, manifestKey } from "../../../src/remedies/manifests/edits.ts";
 
 const web = (spec: object) =>
   generatedDocument("web.yaml", {

@@ -1,10 +1,10 @@
 /** A comment is no line of context, and Git still applies the patch. */
 import { execSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
-import { privateLines } from "../../../src/remedies/manifests/credentials.js";
-import { unifiedDiff } from "../../../src/remedies/patch/unified-diff.js";
-import { applyCommand } from "../../../src/report/solution-text.js";
-import { Project } from "./project.js";
+import { privateLines } from "../../../src/remedies/manifests/credentials.ts";
+import { unifiedDiff } from "../../../src/remedies/patch/unified-diff.ts";
+import { applyCommand } from "../../../src/report/solution-text.ts";
+import { Project } from "./project.ts";
 
 const privateIn = (text: string) => privateLines(text, new Set());
 const diffOf = (before: string, after: string) =>

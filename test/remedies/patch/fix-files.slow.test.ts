@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { BadInput } from "../../../src/experiments/input/bad-input.js";
-import { unrecordedResults } from "../../../src/experiments/results/unrecorded-results.js";
-import { manifestKey } from "../../../src/remedies/manifests/edits.js";
-import { fixFiles } from "../../../src/remedies/patch/fix-files.js";
-import { budgetBeside, changedLines, deployment, Project, scenario, service, set, WEB } from "./project.js";
+import { BadInput } from "../../../src/experiments/input/bad-input.ts";
+import { unrecordedResults } from "../../../src/experiments/results/unrecorded-results.ts";
+import { manifestKey } from "../../../src/remedies/manifests/edits.ts";
+import { fixFiles } from "../../../src/remedies/patch/fix-files.ts";
+import { budgetBeside, changedLines, deployment, Project, scenario, service, set, WEB } from "./project.ts";
 
 const PASSWORD = "hunter2";
 const CONTAINER = ["spec", "template", "spec", "containers", 0];

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { spliceJson } from "../../../src/kube/read/json-splice.js";
-import { generatedDocument } from "../../../src/kube/read/yaml-document.js";
-import { editFile } from "../../../src/remedies/manifests/in-place.js";
+import { spliceJson } from "../../../src/kube/read/json-splice.ts";
+import { generatedDocument } from "../../../src/kube/read/yaml-document.ts";
+import { editFile } from "../../../src/remedies/manifests/in-place.ts";
 
 describe("an edit of JSON", () => {
   it.each([

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { deployment, Project, scenario, service, set, WEB } from "./project.js";
+import { deployment, Project, scenario, service, set, WEB } from "./project.ts";
 
 it("fixed.yaml keeps the calls that variables suggest, without the text of the variables", async () => {
   const web = deployment("web", "env: [{name: DB_URL, value: 'postgres://app:s3cret@db/shop'}]\n");

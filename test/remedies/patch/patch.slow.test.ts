@@ -3,7 +3,7 @@ import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import type { EditedFiles } from "../../../src/remedies/fixes/files.js";
+import type { EditedFiles } from "../../../src/remedies/fixes/files.ts";
 import {
   asItems,
   budgetBeside,
@@ -15,7 +15,7 @@ import {
   service,
   set,
   WEB,
-} from "./project.js";
+} from "./project.ts";
 
 const MANIFESTS = `# The shop\n${deployment("web")}---\n${service("web")}`;
 const replicas = (count: number) => [set(WEB, ["spec", "replicas"], count)];

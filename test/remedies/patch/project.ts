@@ -5,16 +5,16 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished } from "vitest";
-import { fixResultFiles } from "../../../src/app/experiments/fix-files.js";
-import { userFiles } from "../../../src/experiments/input/files.js";
-import { openScenario } from "../../../src/experiments/input/open-scenario.js";
-import { withResultsFolder } from "../../../src/experiments/results/results-folder.js";
-import { reducedModel } from "../../../src/kube/read/reduce/reduce-model.js";
-import type { YamlPath } from "../../../src/kube/read/yaml-document.js";
-import { EditedFiles } from "../../../src/remedies/fixes/files.js";
-import { type Edit, keyOfManifest, manifestKey } from "../../../src/remedies/manifests/edits.js";
-import { type FixFiles, fixFiles } from "../../../src/remedies/patch/fix-files.js";
-import { applyCommand } from "../../../src/report/solution-text.js";
+import { fixResultFiles } from "../../../src/app/experiments/fix-files.ts";
+import { userFiles } from "../../../src/experiments/input/files.ts";
+import { openScenario } from "../../../src/experiments/input/open-scenario.ts";
+import { withResultsFolder } from "../../../src/experiments/results/results-folder.ts";
+import { reducedModel } from "../../../src/kube/read/reduce/reduce-model.ts";
+import type { YamlPath } from "../../../src/kube/read/yaml-document.ts";
+import { EditedFiles } from "../../../src/remedies/fixes/files.ts";
+import { type Edit, keyOfManifest, manifestKey } from "../../../src/remedies/manifests/edits.ts";
+import { type FixFiles, fixFiles } from "../../../src/remedies/patch/fix-files.ts";
+import { applyCommand } from "../../../src/report/solution-text.ts";
 
 export class Project {
   readonly root = mkdtempSync(join(tmpdir(), "seatrial-patch-"));

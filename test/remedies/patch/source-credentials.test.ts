@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { privateSourceLines } from "../../../src/remedies/manifests/source-credentials.js";
-import { unifiedDiff } from "../../../src/remedies/patch/unified-diff.js";
+import { privateSourceLines } from "../../../src/remedies/manifests/source-credentials.ts";
+import { unifiedDiff } from "../../../src/remedies/patch/unified-diff.ts";
 
 const privateIn = privateSourceLines(new Set(["web", "IfNotPresent"]));
 

@@ -3,16 +3,16 @@
 import { execSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { ChangeSet } from "../../../src/remedies/fixes/change-set.js";
-import type { Change, DiagnosedNeed } from "../../../src/remedies/fixes/fix.js";
-import { FIXES } from "../../../src/remedies/fixes/table.js";
-import { describedChanges } from "../../../src/remedies/improvements/described-changes.js";
-import { type Edit, keyOfManifest, manifestKey } from "../../../src/remedies/manifests/edits.js";
-import { fixFiles } from "../../../src/remedies/patch/fix-files.js";
-import { asRendered, sourcePatchOf } from "../../../src/repository/fixes/scenario-writer.js";
-import { partly } from "../../hand-made.js";
-import { isOnPath } from "../../real-api-server.js";
-import { budgetBeside, changedLines, deployment, Project, scenario, service, set, WEB } from "./project.js";
+import { ChangeSet } from "../../../src/remedies/fixes/change-set.ts";
+import type { Change, DiagnosedNeed } from "../../../src/remedies/fixes/fix.ts";
+import { FIXES } from "../../../src/remedies/fixes/table.ts";
+import { describedChanges } from "../../../src/remedies/improvements/described-changes.ts";
+import { type Edit, keyOfManifest, manifestKey } from "../../../src/remedies/manifests/edits.ts";
+import { fixFiles } from "../../../src/remedies/patch/fix-files.ts";
+import { asRendered, sourcePatchOf } from "../../../src/repository/fixes/scenario-writer.ts";
+import { partly } from "../../hand-made.ts";
+import { isOnPath } from "../../real-api-server.ts";
+import { budgetBeside, changedLines, deployment, Project, scenario, service, set, WEB } from "./project.ts";
 
 const PASSWORD = "hunter2-of-the-shop";
 const WANTED = partly<DiagnosedNeed>({ fix: "replicas", subject: "deployment/default/web" });

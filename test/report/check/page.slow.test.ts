@@ -1,10 +1,10 @@
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { writeCheckFolder } from "../../../src/app/experiments/check-folder.js";
-import { reviewCheck } from "../../../src/check/review.js";
-import { Workspace } from "../../app/cli/harness.js";
-import { accessibilityProblems, cutTables, NO_BROWSER, scrollsSideways, useBrowser } from "../browser.js";
-import { FIX, finding, result } from "./results.js";
+import { writeCheckFolder } from "../../../src/app/experiments/check-folder.ts";
+import { reviewCheck } from "../../../src/check/review.ts";
+import { Workspace } from "../../app/cli/harness.ts";
+import { accessibilityProblems, cutTables, NO_BROWSER, scrollsSideways, useBrowser } from "../browser.ts";
+import { FIX, finding, result } from "./results.ts";
 
 describe.skipIf(NO_BROWSER)("the report of a check", () => {
   const workspace = new Workspace();

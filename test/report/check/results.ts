@@ -1,8 +1,8 @@
 /** Hand-made results of a check, for the tests of everything that comes after the trials. */
 
-import type { CheckResult, Figures, Finding, Fix } from "../../../src/base/check/result.js";
-import type { Omission } from "../../../src/base/problem.js";
-import { newOmission } from "../../../src/base/problem.js";
+import type { CheckResult, Figures, Finding, Fix } from "../../../src/base/check/result.ts";
+import type { Omission } from "../../../src/base/problem.ts";
+import { newOmission } from "../../../src/base/problem.ts";
 
 export function figures(changes: Partial<Figures> = {}): Figures {
   return {

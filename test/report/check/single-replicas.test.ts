@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
-import type { Finding } from "../../../src/base/check/result.js";
-import { NO_CONFIG } from "../../../src/check/config.js";
-import { reviewCheck } from "../../../src/check/review.js";
-import { checkMarkdown } from "../../../src/report/check/markdown.js";
-import { checkSarif } from "../../../src/report/check/sarif.js";
-import { checkLines } from "../../../src/report/terminal/check.js";
-import { plainText } from "../../../src/report/terminal/styles.js";
-import { FIX, figures, finding, result } from "./results.js";
+import type { Finding } from "../../../src/base/check/result.ts";
+import { NO_CONFIG } from "../../../src/check/config.ts";
+import { reviewCheck } from "../../../src/check/review.ts";
+import { checkMarkdown } from "../../../src/report/check/markdown.ts";
+import { checkSarif } from "../../../src/report/check/sarif.ts";
+import { checkLines } from "../../../src/report/terminal/check.ts";
+import { plainText } from "../../../src/report/terminal/styles.ts";
+import { FIX, figures, finding, result } from "./results.ts";
 
 const single = (name: string, more: Partial<Finding> = {}) => finding(name, { hasOnePod: true, ...more });
 const linesOf = (findings: readonly Finding[], config = NO_CONFIG): string[] =>

@@ -1,9 +1,9 @@
 /** Runs a command on generated files, and gives a property test its screen and its CSV files. */
 import { join } from "node:path";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { Workspace } from "../../app/cli/harness.js";
-import type { Finding } from "../../laws/law.js";
-import { type CsvRow, readCsv, ScreenAudit } from "./screen-audit.js";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { Workspace } from "../../app/cli/harness.ts";
+import type { Finding } from "../../laws/law.ts";
+import { type CsvRow, readCsv, ScreenAudit } from "./screen-audit.ts";
 
 export type Picker = <Value>(...values: [Value, ...Value[]]) => Value;
 

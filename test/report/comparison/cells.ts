@@ -1,5 +1,5 @@
-import { present } from "../../../src/base/assert.js";
-import type { ComparisonCell, ComparisonView } from "../../../src/report/comparison/types.js";
+import { present } from "../../../src/base/assert.ts";
+import type { ComparisonCell, ComparisonView } from "../../../src/report/comparison/types.ts";
 
 /** Finds a figure of a comparison by the name of its candidate and the id of its column. */
 export function cellOf(

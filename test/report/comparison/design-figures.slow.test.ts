@@ -1,6 +1,6 @@
 /** Every number on the screen of `plan --layouts` follows from its CSV files, or is a setting of the input. */
-import { testLaw } from "../../laws/law.js";
-import { auditedCommand, picker } from "./audited-command.js";
+import { testLaw } from "../../laws/law.ts";
+import { auditedCommand, picker } from "./audited-command.ts";
 import {
   AMOUNT,
   amountOf,
@@ -11,7 +11,7 @@ import {
   numbersOf,
   type ScreenAudit,
   where,
-} from "./screen-audit.js";
+} from "./screen-audit.ts";
 
 testLaw("the screen of a plan of layouts agrees with its CSV files", {
   seeds: [1, 2],

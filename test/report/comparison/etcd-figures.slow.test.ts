@@ -1,7 +1,7 @@
 /** Every number on the first screen of an etcd study follows from its CSV files, or is a setting of the input. */
-import { testLaw } from "../../laws/law.js";
-import { auditedCommand, picker } from "./audited-command.js";
-import { differencesOf, intervalCell, marginOf, pairsNeeded } from "./paired-runs.js";
+import { testLaw } from "../../laws/law.ts";
+import { auditedCommand, picker } from "./audited-command.ts";
+import { differencesOf, intervalCell, marginOf, pairsNeeded } from "./paired-runs.ts";
 import {
   AMOUNT,
   anyOf,
@@ -11,7 +11,7 @@ import {
   numbersOf,
   type ScreenAudit,
   where,
-} from "./screen-audit.js";
+} from "./screen-audit.ts";
 
 const METRICS: Readonly<Record<string, string>> = {
   "Write outage (longest)": "writeOutageLongest",

@@ -1,6 +1,6 @@
 /** Every number on the first screen of a comparison of layouts follows from its CSV files, or is a bound of the input. */
-import { testLaw } from "../../laws/law.js";
-import { auditedCommand, type Picker, picker } from "./audited-command.js";
+import { testLaw } from "../../laws/law.ts";
+import { auditedCommand, type Picker, picker } from "./audited-command.ts";
 import {
   AMOUNT,
   anyOf,
@@ -10,7 +10,7 @@ import {
   numbersOf,
   type ScreenAudit,
   where,
-} from "./screen-audit.js";
+} from "./screen-audit.ts";
 
 const NAMES = ["north", "south", "west"];
 const FAILURES = {

@@ -1,6 +1,6 @@
 /** Recomputes the means and intervals of a comparison from the values of its runs. Nothing here imports from `src`. */
 import { deviation, mean } from "d3-array";
-import type { Expected } from "./screen-audit.js";
+import type { Expected } from "./screen-audit.ts";
 
 export function meanOf(values: readonly number[]): number {
   return mean(values) ?? Number.NaN;

@@ -6,9 +6,9 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { greatest, least } from "d3-array";
 import { afterAll, expect, it } from "vitest";
-import { Workspace } from "../../app/cli/harness.js";
-import { differencesOf, intervalCell, marginOf, meanOf, pairsNeeded } from "./paired-runs.js";
-import { AMOUNT, anyOf, type CsvRow, numbersOf, readCsv, ScreenAudit, where } from "./screen-audit.js";
+import { Workspace } from "../../app/cli/harness.ts";
+import { differencesOf, intervalCell, marginOf, meanOf, pairsNeeded } from "./paired-runs.ts";
+import { AMOUNT, anyOf, type CsvRow, numbersOf, readCsv, ScreenAudit, where } from "./screen-audit.ts";
 
 const FIRST_SEED = Number(process.env.SEATRIAL_SEED ?? 1);
 const SEEDS = [FIRST_SEED, FIRST_SEED + 1].map(String);

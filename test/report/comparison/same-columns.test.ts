@@ -1,12 +1,12 @@
 /** The table of a comparison must have the same columns whatever the seed makes of its differences. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { measurement } from "../../../src/base/metrics/metric-table.js";
-import type { MetricRef } from "../../../src/base/metrics/ranking.js";
-import { policyComparison } from "../../../src/report/comparison/policies.js";
-import { summaryOf } from "../../../src/report/summary/summary.js";
-import { inputOf, runOf, screenOf } from "../hand-made-runs.js";
-import { cellOf } from "./cells.js";
+import { present } from "../../../src/base/assert.ts";
+import { measurement } from "../../../src/base/metrics/metric-table.ts";
+import type { MetricRef } from "../../../src/base/metrics/ranking.ts";
+import { policyComparison } from "../../../src/report/comparison/policies.ts";
+import { summaryOf } from "../../../src/report/summary/summary.ts";
+import { inputOf, runOf, screenOf } from "../hand-made-runs.ts";
+import { cellOf } from "./cells.ts";
 
 /** Each of the four bits of `seed` lets the policy `packed` differ clearly in one more way. */
 function summaryFor(seed: number, declaredMetrics: readonly MetricRef[] = []) {

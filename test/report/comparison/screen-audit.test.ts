@@ -1,6 +1,6 @@
 /** The property tests of comparisons are only as strict as their helper. */
 import { expect, it } from "vitest";
-import { AMOUNT, type Expected, ScreenAudit, shows } from "./screen-audit.js";
+import { AMOUNT, type Expected, ScreenAudit, shows } from "./screen-audit.ts";
 
 const SCREEN = `Choose zone-3: it recovers within 1m
   05s.

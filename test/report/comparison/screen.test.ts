@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import type { ComparisonColumn, ComparisonView } from "../../../src/report/comparison/types.js";
-import { verdictOf } from "../../../src/report/summary/prose.js";
-import { comparisonLines } from "../../../src/report/terminal/comparison.js";
-import { plainText } from "../../../src/report/terminal/styles.js";
+import type { ComparisonColumn, ComparisonView } from "../../../src/report/comparison/types.ts";
+import { verdictOf } from "../../../src/report/summary/prose.ts";
+import { comparisonLines } from "../../../src/report/terminal/comparison.ts";
+import { plainText } from "../../../src/report/terminal/styles.ts";
 
 function viewOf(names: readonly string[], columns: readonly ComparisonColumn[]): ComparisonView {
   const rows = names.map((name, index) => ({ name, isChosen: index === 0, isKept: name === "today" }));

@@ -1,22 +1,22 @@
 /** The recording and the map of a run with two clusters: `main` in centres a and b, and `dr` in centre far. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { inspect } from "../../../src/report/playback/inspection.js";
-import { etcdLanes, lanesOf } from "../../../src/report/playback/lanes.js";
+import { present } from "../../../src/base/assert.ts";
+import { inspect } from "../../../src/report/playback/inspection.ts";
+import { etcdLanes, lanesOf } from "../../../src/report/playback/lanes.ts";
 import {
   clusterFailure,
   mapCentres,
   mapControlPlane,
   missingLeaders,
   withoutQuorum,
-} from "../../../src/report/playback/map-data.js";
-import { playbackEvents } from "../../../src/report/playback/moments.js";
-import { type Playback, playbackOf } from "../../../src/report/playback/playback.js";
-import { activeFailures, type Selection } from "../../../src/report/playback/selection.js";
-import { stateAt } from "../../../src/report/playback/state.js";
-import { type DataCase, DB, MAIN_LOST, specOf, step } from "../../cluster/cluster-set/data-support.js";
-import { MAIN, runOf, STANDBY, WEB, WORKLOAD } from "../../cluster/cluster-set/support.js";
-import { workloadOf } from "../../small-scenario.js";
+} from "../../../src/report/playback/map-data.ts";
+import { playbackEvents } from "../../../src/report/playback/moments.ts";
+import { type Playback, playbackOf } from "../../../src/report/playback/playback.ts";
+import { activeFailures, type Selection } from "../../../src/report/playback/selection.ts";
+import { stateAt } from "../../../src/report/playback/state.ts";
+import { type DataCase, DB, MAIN_LOST, specOf, step } from "../../cluster/cluster-set/data-support.ts";
+import { MAIN, runOf, STANDBY, WEB, WORKLOAD } from "../../cluster/cluster-set/support.ts";
+import { workloadOf } from "../../small-scenario.ts";
 
 const texts = (items: readonly { readonly text: string }[] = []): string[] => items.map(({ text }) => text);
 

@@ -1,20 +1,20 @@
 /** What the map and the inspector say in situations whose right description is known. */
 import { describe, expect, it } from "vitest";
-import { inspect } from "../../../src/report/playback/inspection.js";
-import { lanesOf } from "../../../src/report/playback/lanes.js";
+import { inspect } from "../../../src/report/playback/inspection.ts";
+import { lanesOf } from "../../../src/report/playback/lanes.ts";
 import {
   mapCentres,
   mapControlPlane,
   mapLinks,
   missingLeaders,
   quorumAlarm,
-} from "../../../src/report/playback/map-data.js";
-import { openingSeconds, playbackEvents } from "../../../src/report/playback/moments.js";
-import { cellAt, cellOrigin, gridLayout } from "../../../src/report/playback/node-layout.js";
-import type { Playback } from "../../../src/report/playback/playback.js";
-import { activeFailures, type Selection } from "../../../src/report/playback/selection.js";
-import { stateAt, TableState } from "../../../src/report/playback/state.js";
-import { recorded, workload } from "./runs.js";
+} from "../../../src/report/playback/map-data.ts";
+import { openingSeconds, playbackEvents } from "../../../src/report/playback/moments.ts";
+import { cellAt, cellOrigin, gridLayout } from "../../../src/report/playback/node-layout.ts";
+import type { Playback } from "../../../src/report/playback/playback.ts";
+import { activeFailures, type Selection } from "../../../src/report/playback/selection.ts";
+import { stateAt, TableState } from "../../../src/report/playback/state.ts";
+import { recorded, workload } from "./runs.ts";
 
 const ETCD: Selection = { kind: "etcd", name: "" };
 const texts = (items: readonly { readonly text: string }[] = []): string[] => items.map(({ text }) => text);

@@ -1,10 +1,10 @@
 /** Recorded runs of small scenarios. */
-import { present } from "../../../src/base/assert.js";
-import type { Replication } from "../../../src/base/metrics/replication.js";
-import type { RunOptions } from "../../../src/cluster/model/model.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { type Playback, playbackOf } from "../../../src/report/playback/playback.js";
-import { compiledOf } from "../../cluster/scenarios.js";
+import { present } from "../../../src/base/assert.ts";
+import type { Replication } from "../../../src/base/metrics/replication.ts";
+import type { RunOptions } from "../../../src/cluster/model/model.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { type Playback, playbackOf } from "../../../src/report/playback/playback.ts";
+import { compiledOf } from "../../cluster/scenarios.ts";
 
 interface Parts {
   /** The items of `spec.failures`. */

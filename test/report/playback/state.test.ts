@@ -1,10 +1,10 @@
 /** Compares the state of a playback with the result tables of the same run. */
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import { ChangeWriter, RecordingClock } from "../../../src/cluster/playback/change-writer.js";
-import { reportPlaybacks } from "../../../src/report/playback/choose-runs.js";
-import { stateAt } from "../../../src/report/playback/state.js";
-import { recorded, simulated, workload } from "./runs.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { ChangeWriter, RecordingClock } from "../../../src/cluster/playback/change-writer.ts";
+import { reportPlaybacks } from "../../../src/report/playback/choose-runs.ts";
+import { stateAt } from "../../../src/report/playback/state.ts";
+import { recorded, simulated, workload } from "./runs.ts";
 
 const OUTAGE = {
   failures: `{ name: outage, kind: power, scope: { zone: a }, at: 1m, for: 2m },

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { inspect } from "../../../src/report/playback/inspection.js";
-import { mapCentres } from "../../../src/report/playback/map-data.js";
-import { stateAt } from "../../../src/report/playback/state.js";
-import { recorded } from "./runs.js";
+import { inspect } from "../../../src/report/playback/inspection.ts";
+import { mapCentres } from "../../../src/report/playback/map-data.ts";
+import { stateAt } from "../../../src/report/playback/state.ts";
+import { recorded } from "./runs.ts";
 
 describe("a store outside the cluster on the map", () => {
   const { playback } = recorded({

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { Edit } from "../../../src/remedies/manifests/edits.js";
-import type { Change } from "../../../src/remedies/workloads/candidates.js";
-import { budgetForms, selectorForms } from "../../../src/repository/fixes/chart-forms.js";
+import type { Edit } from "../../../src/remedies/manifests/edits.ts";
+import type { Change } from "../../../src/remedies/workloads/candidates.ts";
+import { budgetForms, selectorForms } from "../../../src/repository/fixes/chart-forms.ts";
 
 function change(edit: Edit): Change {
   return { summary: "", edits: [edit], workload: "web", question: undefined, restartQuestion: undefined };

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { place, type Wish, writesOf } from "../../../src/repository/fixes/placement.js";
-import type { SourceFiles } from "../../../src/repository/fixes/source-files.js";
-import type { Mismatch, Verify } from "../../../src/repository/fixes/verify.js";
-import type { Environment, Release } from "../../../src/repository/types.js";
+import { place, type Wish, writesOf } from "../../../src/repository/fixes/placement.ts";
+import type { SourceFiles } from "../../../src/repository/fixes/source-files.ts";
+import type { Mismatch, Verify } from "../../../src/repository/fixes/verify.ts";
+import type { Environment, Release } from "../../../src/repository/types.ts";
 
 const FILES = ["base", "overlay"];
 const release = { files: new Set(FILES) } as unknown as Release;

@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import type { Mapping } from "../../../src/kube/read/operators/manifest.js";
-import { generatedDocument } from "../../../src/kube/read/yaml-document.js";
-import { findValues } from "../../../src/repository/fixes/chart-probes.js";
-import { parsed } from "../../../src/repository/fixes/data.js";
-import { newDuplicateKeys } from "../../../src/repository/fixes/differences.js";
-import type { Need } from "../../../src/repository/fixes/origins.js";
-import { differencesInOtherRelease } from "../../../src/repository/fixes/other-release.js";
-import type { ChartSource, Render, Rendered } from "../../../src/repository/types.js";
-import { isOnPath } from "../../real-api-server.js";
-import { chart, chartFiles, rendererIn, repository } from "../render/support.js";
+import type { Mapping } from "../../../src/kube/read/operators/manifest.ts";
+import { generatedDocument } from "../../../src/kube/read/yaml-document.ts";
+import { findValues } from "../../../src/repository/fixes/chart-probes.ts";
+import { parsed } from "../../../src/repository/fixes/data.ts";
+import { newDuplicateKeys } from "../../../src/repository/fixes/differences.ts";
+import type { Need } from "../../../src/repository/fixes/origins.ts";
+import { differencesInOtherRelease } from "../../../src/repository/fixes/other-release.ts";
+import type { ChartSource, Render, Rendered } from "../../../src/repository/types.ts";
+import { isOnPath } from "../../real-api-server.ts";
+import { chart, chartFiles, rendererIn, repository } from "../render/support.ts";
 
 const SOURCE = chart("web", { release: "web", namespace: "default" });
 

@@ -1,7 +1,7 @@
 import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
-import { unpackChart } from "../../../src/repository/render/archive.js";
-import { tarEntry } from "../../tar-entry.js";
+import { unpackChart } from "../../../src/repository/render/archive.ts";
+import { tarEntry } from "../../tar-entry.ts";
 
 const CHART = tarEntry("db/Chart.yaml", "name: db\n");
 const packed = (...entries: Buffer[]): Buffer => gzipSync(Buffer.concat([...entries, Buffer.alloc(1024)]));

@@ -2,10 +2,10 @@ import { execFileSync } from "node:child_process";
 import { readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { fail } from "../../../src/base/assert.js";
-import { ChartStage } from "../../../src/repository/render/chart-stage.js";
-import { partly } from "../../hand-made.js";
-import { isOnPath } from "../../real-api-server.js";
+import { fail } from "../../../src/base/assert.ts";
+import { ChartStage } from "../../../src/repository/render/chart-stage.ts";
+import { partly } from "../../hand-made.ts";
+import { isOnPath } from "../../real-api-server.ts";
 import {
   chart,
   chartFiles,
@@ -15,7 +15,7 @@ import {
   repository,
   serve,
   summary,
-} from "./support.js";
+} from "./support.ts";
 
 function packaged(files: Files = {}): Uint8Array {
   const cwd = repository({ ...chartFiles("db", "db"), ...files });

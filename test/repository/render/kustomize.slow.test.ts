@@ -1,8 +1,8 @@
 import { existsSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { componentYaml } from "../../../src/kube/read/kustomize-component.js";
-import { isOnPath } from "../../real-api-server.js";
+import { componentYaml } from "../../../src/kube/read/kustomize-component.ts";
+import { isOnPath } from "../../real-api-server.ts";
 import {
   chart,
   chartFiles,
@@ -12,7 +12,7 @@ import {
   repository,
   serve,
   summary,
-} from "./support.js";
+} from "./support.ts";
 
 const BASE = {
   "base/kustomization.yaml": "resources: [all.yaml]",

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { downloadMessage, helmMessage } from "../../../src/repository/render/helm-wording.js";
-import { kustomizeMessage } from "../../../src/repository/render/kustomize-wording.js";
+import { downloadMessage, helmMessage } from "../../../src/repository/render/helm-wording.ts";
+import { kustomizeMessage } from "../../../src/repository/render/kustomize-wording.ts";
 
 const FILE = "web/templates/a.yaml";
 const CHART = new Map([

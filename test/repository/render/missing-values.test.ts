@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { missingValuesIn } from "../../../src/repository/render/missing-values.js";
+import { missingValuesIn } from "../../../src/repository/render/missing-values.ts";
 
 const AT = "Error: execution error at (web/templates/a.yaml:2:4): no host";
 

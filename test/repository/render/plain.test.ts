@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { loadManifests } from "../../../src/kube/read/manifests.js";
-import { formatProblem, Problems } from "../../../src/kube/read/problems.js";
-import { plainRenderer } from "../../../src/repository/render/plain.js";
-import { memorySource } from "../../kube/helpers.js";
-import { edited, messages } from "../../scenario/support.js";
-import { chart, deployment, summary } from "./support.js";
+import { loadManifests } from "../../../src/kube/read/manifests.ts";
+import { formatProblem, Problems } from "../../../src/kube/read/problems.ts";
+import { plainRenderer } from "../../../src/repository/render/plain.ts";
+import { memorySource } from "../../kube/helpers.ts";
+import { edited, messages } from "../../scenario/support.ts";
+import { chart, deployment, summary } from "./support.ts";
 
 const BASE = {
   "base/kustomization.yaml": "resources:\n- a.yaml\n# - off.yaml\n",

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { chart, chartFiles, deployment, rendererIn, repository, summary } from "./support.js";
+import { chart, chartFiles, deployment, rendererIn, repository, summary } from "./support.ts";
 
 afterEach(() => vi.unstubAllEnvs());
 

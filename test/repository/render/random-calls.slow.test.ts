@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { valueAt } from "../../../src/base/units/plain-data.js";
-import { isOnPath } from "../../real-api-server.js";
-import { chart, chartFiles, rendererIn, repository } from "./support.js";
+import { valueAt } from "../../../src/base/units/plain-data.ts";
+import { isOnPath } from "../../real-api-server.ts";
+import { chart, chartFiles, rendererIn, repository } from "./support.ts";
 
 const TEMPLATE = `apiVersion: v1
 kind: ConfigMap

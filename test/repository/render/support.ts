@@ -4,10 +4,10 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { beforeAll, onTestFinished, vi } from "vitest";
-import { valueAt } from "../../../src/base/units/plain-data.js";
-import { type ProgramResult, Programs } from "../../../src/repository/render/programs.js";
-import { createRenderer, type RendererOptions } from "../../../src/repository/render/renderer.js";
-import type { ChartSource, Render, Rendered } from "../../../src/repository/types.js";
+import { valueAt } from "../../../src/base/units/plain-data.ts";
+import { type ProgramResult, Programs } from "../../../src/repository/render/programs.ts";
+import { createRenderer, type RendererOptions } from "../../../src/repository/render/renderer.ts";
+import type { ChartSource, Render, Rendered } from "../../../src/repository/types.ts";
 
 export type Files = Readonly<Record<string, string | Uint8Array>>;
 

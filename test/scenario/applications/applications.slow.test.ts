@@ -1,16 +1,16 @@
 /** Tests how applications are recognised and declared. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { quantile } from "../../../src/engine/variates.js";
-import { meanFailoverUs } from "../../../src/scenario/applications/describe.js";
-import { BUILT_IN_PROFILES } from "../../../src/scenario/applications/registry.js";
-import { compile } from "../../../src/scenario/compile/compile.js";
-import { parseScenario } from "../../../src/scenario/scenario.js";
-import { applicationProfile } from "../../../src/scenario/schema/applications.js";
-import { DB, scenarioText, service, workload } from "../../cluster/applications/harness.js";
-import { compiledOf } from "../../cluster/scenarios.js";
-import { expectRefusal } from "../problems.js";
+import { present } from "../../../src/base/assert.ts";
+import { quantile } from "../../../src/engine/variates.ts";
+import { meanFailoverUs } from "../../../src/scenario/applications/describe.ts";
+import { BUILT_IN_PROFILES } from "../../../src/scenario/applications/registry.ts";
+import { compile } from "../../../src/scenario/compile/compile.ts";
+import { parseScenario } from "../../../src/scenario/scenario.ts";
+import { applicationProfile } from "../../../src/scenario/schema/applications.ts";
+import { DB, scenarioText, service, workload } from "../../cluster/applications/harness.ts";
+import { compiledOf } from "../../cluster/scenarios.ts";
+import { expectRefusal } from "../problems.ts";
 
 const ZONES = ["a", "b", "c"];
 const DETECT = { detect: true };

@@ -1,9 +1,9 @@
 /** Tests the input errors and the assumptions of damaged data. */
 import { describe, expect, it } from "vitest";
-import { type Disaster, inZone, OBJECTS, specOf } from "../../cluster/applications/disasters.js";
-import { DB, scenarioText, workload } from "../../cluster/applications/harness.js";
-import { compiledOf } from "../../cluster/scenarios.js";
-import { expectRefusal } from "../problems.js";
+import { type Disaster, inZone, OBJECTS, specOf } from "../../cluster/applications/disasters.ts";
+import { DB, scenarioText, workload } from "../../cluster/applications/harness.ts";
+import { compiledOf } from "../../cluster/scenarios.ts";
+import { expectRefusal } from "../problems.ts";
 
 const BACKUP = { every: "1h", in: "c", restore: "10m" };
 

@@ -1,6 +1,6 @@
 /** Tests that a step on data which can never work, and a size or backup without effect, are reported beforehand. */
 import { describe, expect, it } from "vitest";
-import { bytesOf } from "../../../src/scenario/scalars.js";
+import { bytesOf } from "../../../src/scenario/scalars.ts";
 import {
   type Disaster,
   inZone,
@@ -9,10 +9,10 @@ import {
   specOf,
   TOPOLOGY,
   UNRELAX,
-} from "../../cluster/applications/disasters.js";
-import { DB, scenarioText, workload } from "../../cluster/applications/harness.js";
-import { compiledOf } from "../../cluster/scenarios.js";
-import { expectRefusal } from "../problems.js";
+} from "../../cluster/applications/disasters.ts";
+import { DB, scenarioText, workload } from "../../cluster/applications/harness.ts";
+import { compiledOf } from "../../cluster/scenarios.ts";
+import { expectRefusal } from "../problems.ts";
 
 const PRIMARY = { serves: "primary" };
 const SYNC = { serves: "primary", replication: { mode: "sync" } };

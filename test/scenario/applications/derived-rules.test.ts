@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { BadInput } from "../../../src/experiments/input/bad-input.js";
-import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { generateScenario } from "../../../src/scenario/init/generate.js";
+import { BadInput } from "../../../src/experiments/input/bad-input.ts";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import { generateScenario } from "../../../src/scenario/init/generate.ts";
 
 const statefulSet = (annotations: string, container: string): string => `apiVersion: apps/v1
 kind: StatefulSet

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { listsItsMembers, mayBeQuorum } from "../../../src/scenario/applications/peers.js";
+import { listsItsMembers, mayBeQuorum } from "../../../src/scenario/applications/peers.ts";
 
 const run = (args: string): string => `container main example.org/thing:1 ${args}`;
 

@@ -1,17 +1,17 @@
 /** Tests the tables of procedures: those of the built-in profiles, and the validation of a user's. */
 import { describe, expect, it } from "vitest";
-import { storeRulesOf } from "../../../src/cluster/applications/rules/places.js";
+import { storeRulesOf } from "../../../src/cluster/applications/rules/places.ts";
 import {
   isDocumented,
   type ProcedureName,
   restoresAlone,
-} from "../../../src/cluster/applications/rules/procedures.js";
-import { BUILT_IN_PROFILES } from "../../../src/scenario/applications/registry.js";
-import { EXTERNAL_PRESETS } from "../../../src/scenario/external/presets.js";
-import { procedures } from "../../../src/scenario/schema/procedures.js";
-import { scenarioText, workload } from "../../cluster/applications/harness.js";
-import { compiledOf } from "../../cluster/scenarios.js";
-import { expectRefusal } from "../problems.js";
+} from "../../../src/cluster/applications/rules/procedures.ts";
+import { BUILT_IN_PROFILES } from "../../../src/scenario/applications/registry.ts";
+import { EXTERNAL_PRESETS } from "../../../src/scenario/external/presets.ts";
+import { procedures } from "../../../src/scenario/schema/procedures.ts";
+import { scenarioText, workload } from "../../cluster/applications/harness.ts";
+import { compiledOf } from "../../cluster/scenarios.ts";
+import { expectRefusal } from "../problems.ts";
 
 describe.each(BUILT_IN_PROFILES)("the procedures of $name", (profile) => {
   const rows = profile.procedures ?? [];

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { withNewPods } from "../../../src/scenario/applications/runbook-steps.js";
+import { withNewPods } from "../../../src/scenario/applications/runbook-steps.ts";
 
 it("uncordons the repaired site before the way back rebuilds a replica there", () => {
   const part = {

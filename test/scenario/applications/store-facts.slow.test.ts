@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { unconditional } from "../../../src/base/assumption.js";
-import type { ScenarioModel } from "../../../src/cluster/model/model.js";
-import { BadInput } from "../../../src/experiments/input/bad-input.js";
-import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { generateScenario } from "../../../src/scenario/init/generate.js";
-import { company } from "../../outages/company.js";
-import { accepting, client, DB, lose, measured, STORE_FACTS, store } from "./stores.js";
+import { present } from "../../../src/base/assert.ts";
+import { unconditional } from "../../../src/base/assumption.ts";
+import type { ScenarioModel } from "../../../src/cluster/model/model.ts";
+import { BadInput } from "../../../src/experiments/input/bad-input.ts";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import { generateScenario } from "../../../src/scenario/init/generate.ts";
+import { company } from "../../outages/company.ts";
+import { accepting, client, DB, lose, measured, STORE_FACTS, store } from "./stores.ts";
 
 describe.each(Object.entries(STORE_FACTS))(
   "The fact of %s",

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { company } from "../../outages/company.js";
-import { accepting, client, DB, kafka, lose, measured, onCeph, store } from "./stores.js";
+import { company } from "../../outages/company.ts";
+import { accepting, client, DB, kafka, lose, measured, onCeph, store } from "./stores.ts";
 
 describe("A store that a profile recognises", () => {
   const keeper = (spec: object) => company(1, store("zookeeper:3.9", []), spec).model;

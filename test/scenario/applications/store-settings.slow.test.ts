@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { storeTraits } from "../../../src/cluster/results/store-traits.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { adviceFor } from "../../../src/remedies/list/list.js";
-import { withStoreName } from "../../../src/scenario/compile/checks.js";
-import { app, company } from "../../outages/company.js";
+import { present } from "../../../src/base/assert.ts";
+import { storeTraits } from "../../../src/cluster/results/store-traits.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { adviceFor } from "../../../src/remedies/list/list.ts";
+import { withStoreName } from "../../../src/scenario/compile/checks.ts";
+import { app, company } from "../../outages/company.ts";
 
 const DB = "statefulset/default/db";
 const resource = (apiVersion: string, kind: string, name: string, fields: object) => ({

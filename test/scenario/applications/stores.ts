@@ -1,8 +1,8 @@
 /** Builds manifests of stores with a setting that is simulated by default, and the fields that state the same. */
-import { present } from "../../../src/base/assert.js";
-import type { ScenarioModel } from "../../../src/cluster/model/model.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { app } from "../../outages/company.js";
+import { present } from "../../../src/base/assert.ts";
+import type { ScenarioModel } from "../../../src/cluster/model/model.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { app } from "../../outages/company.ts";
 
 export const DB = "statefulset/default/db";
 const ZONE = "topology.kubernetes.io/zone";

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { compile } from "../../../src/scenario/compile/compile.js";
-import { parseScenario } from "../../../src/scenario/scenario.js";
-import { specOf, textOf } from "../../assessment/challenge/support.js";
-import { DB, store } from "./stores.js";
+import { compile } from "../../../src/scenario/compile/compile.ts";
+import { parseScenario } from "../../../src/scenario/scenario.ts";
+import { specOf, textOf } from "../../assessment/challenge/support.ts";
+import { DB, store } from "./stores.ts";
 
 const COPIES = { data: [{ of: DB, writes: "1/s", copies: { from: "a", to: "b", mode: "async" } }] };
 

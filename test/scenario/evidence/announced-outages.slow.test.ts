@@ -1,12 +1,12 @@
 /** Simulates Services whose addresses come from different nodes. */
 import { expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { nodeKinds } from "../../../src/outages/equivalent-machines.js";
-import { adviceFor } from "../../../src/remedies/list/list.js";
-import { causeText } from "../../../src/report/phrases/roots.js";
-import { app, company } from "../../outages/company.js";
-import { exposed, inZones, metalLb } from "./objects.js";
+import { present } from "../../../src/base/assert.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { nodeKinds } from "../../../src/outages/equivalent-machines.ts";
+import { adviceFor } from "../../../src/remedies/list/list.ts";
+import { causeText } from "../../../src/report/phrases/roots.ts";
+import { app, company } from "../../outages/company.ts";
+import { exposed, inZones, metalLb } from "./objects.ts";
 
 const ZONES = { narrow: ["a"], wide: ["b", "c"] };
 const OBJECTS = Object.entries(ZONES).flatMap(([name, zones]) => [

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { DAY, HOUR, MINUTE } from "../../../src/base/units/time.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { stubOf } from "../../../src/kube/read/reduce/reduce.js";
-import { company } from "../../outages/company.js";
+import { present } from "../../../src/base/assert.ts";
+import { DAY, HOUR, MINUTE } from "../../../src/base/units/time.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { stubOf } from "../../../src/kube/read/reduce/reduce.ts";
+import { company } from "../../outages/company.ts";
 import {
   BY_PLUGIN,
   barman,
@@ -13,8 +13,8 @@ import {
   plugin,
   scheduled,
   streams,
-} from "./cloudnativepg.js";
-import { object } from "./objects.js";
+} from "./cloudnativepg.ts";
+import { object } from "./objects.ts";
 
 const DB = "statefulset/default/db";
 const CLASS = {

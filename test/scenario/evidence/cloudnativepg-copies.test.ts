@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { formatDuration } from "../../../src/base/units/time.js";
-import { readManifests } from "../../../src/kube/read/manifests.js";
-import { PodConfiguration } from "../../../src/kube/read/pod-configuration.js";
-import { Problems } from "../../../src/kube/read/problems.js";
-import { generatedDocument } from "../../../src/kube/read/yaml-document.js";
-import { copiesShownFor } from "../../../src/scenario/evidence/cloudnativepg-copies.js";
-import { reducedManifests } from "../../../src/scenario/init/piped.js";
+import { present } from "../../../src/base/assert.ts";
+import { formatDuration } from "../../../src/base/units/time.ts";
+import { readManifests } from "../../../src/kube/read/manifests.ts";
+import { PodConfiguration } from "../../../src/kube/read/pod-configuration.ts";
+import { Problems } from "../../../src/kube/read/problems.ts";
+import { generatedDocument } from "../../../src/kube/read/yaml-document.ts";
+import { copiesShownFor } from "../../../src/scenario/evidence/cloudnativepg-copies.ts";
+import { reducedManifests } from "../../../src/scenario/init/piped.ts";
 import {
   BY_PLUGIN,
   barman,
@@ -16,7 +16,7 @@ import {
   plugin,
   scheduled,
   streams,
-} from "./cloudnativepg.js";
+} from "./cloudnativepg.ts";
 
 const documentsOf = (manifests: readonly object[]) =>
   manifests.map((manifest) => generatedDocument("db.yaml", manifest));

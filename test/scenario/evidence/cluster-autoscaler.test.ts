@@ -1,8 +1,8 @@
 /** The flags of the Cluster Autoscaler in the manifests complete `autoscaling.nodes`. */
 import { describe, expect, it } from "vitest";
-import { MINUTE } from "../../../src/base/units/time.js";
-import { reducedManifest } from "../../../src/kube/read/reduce/reduce.js";
-import { app, company } from "../../outages/company.js";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import { reducedManifest } from "../../../src/kube/read/reduce/reduce.ts";
+import { app, company } from "../../outages/company.ts";
 
 const IMAGE = "registry.k8s.io/autoscaling/cluster-autoscaler:v1.36.0";
 const autoscaler = (command: string[], name = "autoscaler") =>

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { readManifests } from "../../../src/kube/read/manifests.js";
-import { PodConfiguration } from "../../../src/kube/read/pod-configuration.js";
-import { Problems } from "../../../src/kube/read/problems.js";
-import { generatedDocument } from "../../../src/kube/read/yaml-document.js";
-import { withNamedServices } from "../../../src/scenario/evidence/named-services.js";
-import { waitsToCopy } from "../../../src/scenario/init/copied-waits.js";
-import { reducedManifests } from "../../../src/scenario/init/piped.js";
-import { app, company } from "../../outages/company.js";
+import { readManifests } from "../../../src/kube/read/manifests.ts";
+import { PodConfiguration } from "../../../src/kube/read/pod-configuration.ts";
+import { Problems } from "../../../src/kube/read/problems.ts";
+import { generatedDocument } from "../../../src/kube/read/yaml-document.ts";
+import { withNamedServices } from "../../../src/scenario/evidence/named-services.ts";
+import { waitsToCopy } from "../../../src/scenario/init/copied-waits.ts";
+import { reducedManifests } from "../../../src/scenario/init/piped.ts";
+import { app, company } from "../../outages/company.ts";
 import {
   configMap,
   exposed,
@@ -19,7 +19,7 @@ import {
   withProxy,
   withSubnets,
   workerOfWeb,
-} from "./objects.js";
+} from "./objects.ts";
 
 const web = (fields = {}) => app("web", 1, { pod: fields });
 const addOn = (image: string, env = {}) => app("add-on", 1, { pod: pod(image, env) });

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { managedEndpointOf } from "../../../src/kube/read/managed-endpoints.js";
-import { reducedManifest } from "../../../src/kube/read/reduce/reduce.js";
-import { app, company } from "../../outages/company.js";
-import { object } from "./objects.js";
+import { present } from "../../../src/base/assert.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { managedEndpointOf } from "../../../src/kube/read/managed-endpoints.ts";
+import { reducedManifest } from "../../../src/kube/read/reduce/reduce.ts";
+import { app, company } from "../../outages/company.ts";
+import { object } from "./objects.ts";
 
 const rds = (labels: string) => `${labels}.eu-west-1.rds.amazonaws.com`;
 const cache = (labels: string) => `${labels}.euw1.cache.amazonaws.com`;

@@ -1,12 +1,12 @@
 /** What the manifests show about the path of a request is simulated, unless the scenario says something else. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { unconditional } from "../../../src/base/assumption.js";
-import type { ScenarioModel } from "../../../src/cluster/model/model.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { diagnose } from "../../../src/outages/diagnosis/diagnose.js";
-import { app, company } from "../../outages/company.js";
-import { configMap, ingress, pod } from "./objects.js";
+import { present } from "../../../src/base/assert.ts";
+import { unconditional } from "../../../src/base/assumption.ts";
+import type { ScenarioModel } from "../../../src/cluster/model/model.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { diagnose } from "../../../src/outages/diagnosis/diagnose.ts";
+import { app, company } from "../../outages/company.ts";
+import { configMap, ingress, pod } from "./objects.ts";
 
 const NGINX = "registry.k8s.io/ingress-nginx/controller:v1.12.1";
 const IN_A = { nodeSelector: { "topology.kubernetes.io/zone": "a" } };

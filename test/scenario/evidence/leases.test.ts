@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { adviceFor } from "../../../src/remedies/list/list.js";
-import { app, company } from "../../outages/company.js";
-import { configMap, object, pod } from "./objects.js";
+import { present } from "../../../src/base/assert.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { adviceFor } from "../../../src/remedies/list/list.ts";
+import { app, company } from "../../outages/company.ts";
+import { configMap, object, pod } from "./objects.ts";
 
 const CILIUM = object("cilium.io/v2alpha1", "CiliumL2AnnouncementPolicy", "l2", {
   spec: { loadBalancerIPs: true },

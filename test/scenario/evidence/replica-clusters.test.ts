@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import { company } from "../../outages/company.js";
-import { barman, cluster, streams } from "./cloudnativepg.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { company } from "../../outages/company.ts";
+import { barman, cluster, streams } from "./cloudnativepg.ts";
 
 const DB = "statefulset/default/db";
 const PRIMARY = cluster(barman());

@@ -1,10 +1,10 @@
 /** The addresses that MetalLB and kube-vip announce become entry points, also in a reduced copy of the manifests. */
 import { describe, expect, it } from "vitest";
-import { SECOND, YEAR } from "../../../src/base/units/time.js";
-import { generatedDocument } from "../../../src/kube/read/yaml-document.js";
-import { reducedManifests } from "../../../src/scenario/init/piped.js";
-import { app, company } from "../../outages/company.js";
-import { daemonSet, exposed, ingress, inZones, kubeVip, metalLb, object, pod } from "./objects.js";
+import { SECOND, YEAR } from "../../../src/base/units/time.ts";
+import { generatedDocument } from "../../../src/kube/read/yaml-document.ts";
+import { reducedManifests } from "../../../src/scenario/init/piped.ts";
+import { app, company } from "../../outages/company.ts";
+import { daemonSet, exposed, ingress, inZones, kubeVip, metalLb, object, pod } from "./objects.ts";
 
 const TRAFFIC = { defaultTraffic: undefined, traffic: [{ service: "default/web", from: { b: "1/s" } }] };
 const web = (annotations = {}, service = {}) => exposed(app("web", 1, { service }), annotations);

@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
-import { Problems } from "../../../src/kube/read/problems.js";
-import { generatedDocument } from "../../../src/kube/read/yaml-document.js";
-import { compileObjects } from "../../../src/scenario/compile/objects.js";
-import { partly } from "../../hand-made.js";
-import { cluster, scheduled } from "./cloudnativepg.js";
-import { object } from "./objects.js";
+import { Problems } from "../../../src/kube/read/problems.ts";
+import { generatedDocument } from "../../../src/kube/read/yaml-document.ts";
+import { compileObjects } from "../../../src/scenario/compile/objects.ts";
+import { partly } from "../../hand-made.ts";
+import { cluster, scheduled } from "./cloudnativepg.ts";
+import { object } from "./objects.ts";
 
 const pooler = object("postgresql.cnpg.io/v1", "Pooler", "pool", { spec: { cluster: { name: "db" } } });
 const broker = object("rabbitmq.com/v1beta1", "RabbitmqCluster", "mq", { spec: {} });

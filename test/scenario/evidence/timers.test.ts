@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { MILLISECOND, SECOND, YEAR } from "../../../src/base/units/time.js";
-import { app, company } from "../../outages/company.js";
-import { configMap, exposed, object, pod } from "./objects.js";
+import { MILLISECOND, SECOND, YEAR } from "../../../src/base/units/time.ts";
+import { app, company } from "../../outages/company.ts";
+import { configMap, exposed, object, pod } from "./objects.ts";
 
 function entry(fields: object, objects: object[]) {
   const {

@@ -1,8 +1,8 @@
 /** A pod spec can keep a caller from finding its callee. */
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { app, company } from "../../outages/company.js";
+import { present } from "../../../src/base/assert.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { app, company } from "../../outages/company.ts";
 
 const own = (...nameservers: string[]) => ({ dnsPolicy: "None", dnsConfig: { nameservers } });
 const HOST = { hostNetwork: true };

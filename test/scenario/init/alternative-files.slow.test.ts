@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { formatProblem } from "../../../src/kube/read/problems.js";
-import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { service, workload } from "./fixtures.js";
-import { studyOf, THREE_CENTRES, tableWith } from "./generated-study.js";
+import { formatProblem } from "../../../src/kube/read/problems.ts";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import { service, workload } from "./fixtures.ts";
+import { studyOf, THREE_CENTRES, tableWith } from "./generated-study.ts";
 
 const FURTHER = ["slow-centre", "way-back", "standby", "cluster-per-centre"];
 const STUDY = studyOf(THREE_CENTRES, tableWith("patroni", "kafka", "redis-sentinel"));

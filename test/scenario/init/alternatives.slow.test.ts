@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
-import type { RecoveryTimeline } from "../../../src/outages/timeline-types.js";
-import { Workspace } from "../../app/cli/harness.js";
-import { tableWith } from "./generated-study.js";
+import type { RecoveryTimeline } from "../../../src/outages/timeline-types.ts";
+import { Workspace } from "../../app/cli/harness.ts";
+import { tableWith } from "./generated-study.ts";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -1,15 +1,15 @@
 /** Runs the generated damaged-data.yaml. Unless a test edits them, it takes 25m to decide and 30m to restore. */
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { present } from "../../../src/base/assert.js";
-import { outcomeOfStep } from "../../../src/base/metrics/runbooks.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { formatProblem } from "../../../src/kube/read/problems.js";
-import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { BY_PLUGIN, cluster, objectStore, plugin, scheduled } from "../evidence/cloudnativepg.js";
-import { service, workload } from "./fixtures.js";
-import { studyOf, THREE_CENTRES, tableWith } from "./generated-study.js";
+import { present } from "../../../src/base/assert.ts";
+import { outcomeOfStep } from "../../../src/base/metrics/runbooks.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { formatProblem } from "../../../src/kube/read/problems.ts";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import { BY_PLUGIN, cluster, objectStore, plugin, scheduled } from "../evidence/cloudnativepg.ts";
+import { service, workload } from "./fixtures.ts";
+import { studyOf, THREE_CENTRES, tableWith } from "./generated-study.ts";
 
 const FILE = "damaged-data.yaml";
 const SMALL_TABLE = "name,replicas,cpu,memory\nweb,1,1,1Gi\n";

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { Problems } from "../../../src/kube/read/problems.js";
-import { readTables } from "../../../src/scenario/init/table/table.js";
-import { unusedDurationColumns } from "../../../src/scenario/init/table/unused-durations.js";
-import { studyOf, THREE_CENTRES } from "./generated-study.js";
+import { Problems } from "../../../src/kube/read/problems.ts";
+import { readTables } from "../../../src/scenario/init/table/table.ts";
+import { unusedDurationColumns } from "../../../src/scenario/init/table/unused-durations.ts";
+import { studyOf, THREE_CENTRES } from "./generated-study.ts";
 
 const tableOf = (header: string, web: string, ledger: string) =>
   `name,replicas,cpu,memory,${header}\nweb,2,1,1Gi,${web}\nledger,2,1,1Gi,${ledger}`;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { unconditional } from "../../../src/base/assumption.js";
-import { init, load, service, workload } from "./fixtures.js";
+import { unconditional } from "../../../src/base/assumption.ts";
+import { init, load, service, workload } from "./fixtures.ts";
 
 type Plain = Record<string, unknown>;
 

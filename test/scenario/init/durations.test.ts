@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { durationIn } from "../../../src/scenario/init/table/durations.js";
+import { durationIn } from "../../../src/scenario/init/table/durations.ts";
 
 describe("The duration in a cell", () => {
   it.each<[number | string, string[]]>([

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { init, load, service, workload } from "./fixtures.js";
+import { init, load, service, workload } from "./fixtures.ts";
 
 type Plain = Record<string, unknown>;
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { Problems } from "../../../src/kube/read/problems.js";
-import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
-import { clusterFacts, isSnapshot } from "../../../src/scenario/init/facts.js";
-import { dependenciesPart } from "../../../src/scenario/init/parts/dependencies.js";
-import { objectsOf, readSnapshot } from "../../kube/helpers.js";
+import { Problems } from "../../../src/kube/read/problems.ts";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
+import { clusterFacts, isSnapshot } from "../../../src/scenario/init/facts.ts";
+import { dependenciesPart } from "../../../src/scenario/init/parts/dependencies.ts";
+import { objectsOf, readSnapshot } from "../../kube/helpers.ts";
 
 const workload = (kind: string, name: string, env = "[]") => `apiVersion: apps/v1
 kind: ${kind}

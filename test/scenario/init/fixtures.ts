@@ -1,11 +1,11 @@
 /** Builders for the objects of small cluster snapshots, and a shortcut through `init` and `run`. */
 
-import { simulate } from "../../../src/cluster/simulate.js";
-import { BadInput } from "../../../src/experiments/input/bad-input.js";
-import { formatProblem } from "../../../src/kube/read/problems.js";
-import { NO_FILES, type TextFile, withTexts } from "../../../src/kube/read/texts.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { generateScenario } from "../../../src/scenario/init/generate.js";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { BadInput } from "../../../src/experiments/input/bad-input.ts";
+import { formatProblem } from "../../../src/kube/read/problems.ts";
+import { NO_FILES, type TextFile, withTexts } from "../../../src/kube/read/texts.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import { generateScenario } from "../../../src/scenario/init/generate.ts";
 
 type Plain = Record<string, unknown>;
 

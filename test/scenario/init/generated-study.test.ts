@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { MINUTE, parseDuration } from "../../../src/base/units/time.js";
-import { node, service, workload } from "./fixtures.js";
-import { studyOf, THREE_CENTRES, tableWith } from "./generated-study.js";
+import { MINUTE, parseDuration } from "../../../src/base/units/time.ts";
+import { node, service, workload } from "./fixtures.ts";
+import { studyOf, THREE_CENTRES, tableWith } from "./generated-study.ts";
 
 const TABLE = `name,replicas,cpu,memory,calls,profile,busy
 admin,1,1,1Gi,,,

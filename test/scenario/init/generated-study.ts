@@ -1,12 +1,12 @@
 /** A shortcut through `init --sites`. */
 
 import { parse } from "yaml";
-import { BadInput } from "../../../src/experiments/input/bad-input.js";
-import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
-import { generateScenario } from "../../../src/scenario/init/generate.js";
-import { parseSites } from "../../../src/scenario/init/study/sites.js";
-import type { ScenarioSpec } from "../../../src/scenario/schema/scenario.js";
-import { load } from "./fixtures.js";
+import { BadInput } from "../../../src/experiments/input/bad-input.ts";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
+import { generateScenario } from "../../../src/scenario/init/generate.ts";
+import { parseSites } from "../../../src/scenario/init/study/sites.ts";
+import type { ScenarioSpec } from "../../../src/scenario/schema/scenario.ts";
+import { load } from "./fixtures.ts";
 
 export const THREE_CENTRES = "city=a,b remote=far";
 

@@ -1,11 +1,11 @@
 /** Tests what the scenario that `init` writes leaves out, and what a run says about it. */
 
 import { describe, expect, it } from "vitest";
-import { BadInput } from "../../../src/experiments/input/bad-input.js";
-import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
-import { generateScenario } from "../../../src/scenario/init/generate.js";
-import { metalLb } from "../evidence/objects.js";
-import { init, load, node, pod, service, workload } from "./fixtures.js";
+import { BadInput } from "../../../src/experiments/input/bad-input.ts";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
+import { generateScenario } from "../../../src/scenario/init/generate.ts";
+import { metalLb } from "../evidence/objects.ts";
+import { init, load, node, pod, service, workload } from "./fixtures.ts";
 
 const application = (name: string, labels = {}) => [
   { ...workload("StatefulSet", name, 1), metadata: { name, labels } },

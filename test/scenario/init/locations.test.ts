@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { Problems } from "../../../src/kube/read/problems.js";
-import { siteOf } from "../../../src/scenario/init/study/sites.js";
-import { readTables } from "../../../src/scenario/init/table/table.js";
-import { studyOf, THREE_CENTRES } from "./generated-study.js";
+import { Problems } from "../../../src/kube/read/problems.ts";
+import { siteOf } from "../../../src/scenario/init/study/sites.ts";
+import { readTables } from "../../../src/scenario/init/table/table.ts";
+import { studyOf, THREE_CENTRES } from "./generated-study.ts";
 
 const SITES = [siteOf("City", ["City 1", "DC-2"]), siteOf("Remote", ["上海"])];
 const FAR = SITES[1]?.centres[0];

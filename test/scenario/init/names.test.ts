@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { BadInput } from "../../../src/experiments/input/bad-input.js";
-import { Problems } from "../../../src/kube/read/problems.js";
-import { named } from "../../../src/scenario/init/name.js";
-import { parseSites } from "../../../src/scenario/init/study/sites.js";
-import { storeIn } from "../../../src/scenario/init/table/databases.js";
-import { readTables } from "../../../src/scenario/init/table/table.js";
+import { BadInput } from "../../../src/experiments/input/bad-input.ts";
+import { Problems } from "../../../src/kube/read/problems.ts";
+import { named } from "../../../src/scenario/init/name.ts";
+import { parseSites } from "../../../src/scenario/init/study/sites.ts";
+import { storeIn } from "../../../src/scenario/init/table/databases.ts";
+import { readTables } from "../../../src/scenario/init/table/table.ts";
 
 function read(column: string, ...rows: readonly string[]) {
   const lines = rows.map((row) => `1;1;1Gi;${row}`);

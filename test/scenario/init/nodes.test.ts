@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { estimateLayout } from "../../../src/scenario/init/nodes.js";
-import { objectsOf } from "../../kube/helpers.js";
-import { workloadOf } from "../../small-scenario.js";
+import { estimateLayout } from "../../../src/scenario/init/nodes.ts";
+import { objectsOf } from "../../kube/helpers.ts";
+import { workloadOf } from "../../small-scenario.ts";
 
 const ON_DATA = { nodeSelector: { pool: "data" } };
 const WEB = workloadOf("web", 2);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import { init, load, node, pod, service, workload } from "./fixtures.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { init, load, node, pod, service, workload } from "./fixtures.ts";
 
 type Plain = Record<string, unknown>;
 

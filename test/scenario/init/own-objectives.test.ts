@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
-import { boundsAny } from "../../../src/base/objective-subjects.js";
-import { evaluateObjectives } from "../../../src/experiments/runner/objectives.js";
-import { summaryRow } from "../../../src/experiments/statistics/summary.js";
-import { rpoBounds, unmeasuredRpos } from "../../../src/scenario/init/study/own-objectives.js";
-import { untestedColumns } from "../../../src/scenario/init/study/questions.js";
-import type { Store } from "../../../src/scenario/init/study/stores.js";
-import type { TableService } from "../../../src/scenario/init/table/table.js";
-import { partly } from "../../hand-made.js";
-import { studyOf, THREE_CENTRES } from "./generated-study.js";
+import { boundsAny } from "../../../src/base/objective-subjects.ts";
+import { evaluateObjectives } from "../../../src/experiments/runner/objectives.ts";
+import { summaryRow } from "../../../src/experiments/statistics/summary.ts";
+import { rpoBounds, unmeasuredRpos } from "../../../src/scenario/init/study/own-objectives.ts";
+import { untestedColumns } from "../../../src/scenario/init/study/questions.ts";
+import type { Store } from "../../../src/scenario/init/study/stores.ts";
+import type { TableService } from "../../../src/scenario/init/table/table.ts";
+import { partly } from "../../hand-made.ts";
+import { studyOf, THREE_CENTRES } from "./generated-study.ts";
 
 const TABLE = `name,replicas,cpu,memory,calls,RTO,RPO,Local RTO
 网站 (web),2,100m,1Gi,orders,Gold,,

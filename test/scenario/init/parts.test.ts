@@ -1,11 +1,11 @@
 /** What single parts of `init` write for hand-made facts. */
 import { describe, expect, it } from "vitest";
-import type { ClusterFacts } from "../../../src/scenario/init/facts.js";
-import { controlPlaneFlagsPart } from "../../../src/scenario/init/parts/control-plane-flags.js";
-import { tablePart } from "../../../src/scenario/init/parts/table.js";
-import type { TableService } from "../../../src/scenario/init/table/table.js";
-import type { ControlPlaneInput } from "../../../src/scenario/schema/control-plane.js";
-import { type Partly, partly } from "../../hand-made.js";
+import type { ClusterFacts } from "../../../src/scenario/init/facts.ts";
+import { controlPlaneFlagsPart } from "../../../src/scenario/init/parts/control-plane-flags.ts";
+import { tablePart } from "../../../src/scenario/init/parts/table.ts";
+import type { TableService } from "../../../src/scenario/init/table/table.ts";
+import type { ControlPlaneInput } from "../../../src/scenario/schema/control-plane.ts";
+import { type Partly, partly } from "../../hand-made.ts";
 
 describe("The static pods of the control plane", () => {
   const staticPod = (name: string, flags: string, tag = "latest") =>

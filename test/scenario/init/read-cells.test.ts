@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
-import { Problems } from "../../../src/kube/read/problems.js";
-import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
-import { rowsWithData } from "../../../src/scenario/init/study/stores.js";
-import { unappliedLocations } from "../../../src/scenario/init/study/unapplied-locations.js";
-import { withReadCells } from "../../../src/scenario/init/table/read-cells.js";
-import { readTables } from "../../../src/scenario/init/table/table.js";
-import { openTables } from "../../../src/scenario/init/table/table-files.js";
+import { Problems } from "../../../src/kube/read/problems.ts";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
+import { rowsWithData } from "../../../src/scenario/init/study/stores.ts";
+import { unappliedLocations } from "../../../src/scenario/init/study/unapplied-locations.ts";
+import { withReadCells } from "../../../src/scenario/init/table/read-cells.ts";
+import { readTables } from "../../../src/scenario/init/table/table.ts";
+import { openTables } from "../../../src/scenario/init/table/table-files.ts";
 
 const SITES = [
   { name: "city", centres: ["a", "dc2"] },

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import type { Replication } from "../../../src/base/metrics/replication.js";
-import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { settlingUs } from "../../../src/outages/settling.js";
-import { gateOrNightly } from "../../base/sample-size.js";
-import { edited, init, load, node, pod, service, workload } from "./fixtures.js";
+import type { Replication } from "../../../src/base/metrics/replication.ts";
+import { MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { settlingUs } from "../../../src/outages/settling.ts";
+import { gateOrNightly } from "../../base/sample-size.ts";
+import { edited, init, load, node, pod, service, workload } from "./fixtures.ts";
 
 const NODES = [node("a1", "A-1"), node("b1", "b"), node("c1", "c")];
 const WEB = [workload("Deployment", "web", 2), service("web", "web")];

@@ -1,21 +1,21 @@
 /** Derives the parts of an outage study from hand-made stores. */
 import { describe, expect, it } from "vitest";
-import { MINUTE } from "../../../src/base/units/time.js";
-import type { Model } from "../../../src/cluster/model/model.js";
-import type { ClusterFacts } from "../../../src/scenario/init/facts.js";
-import { actors, runbookUs, runbookWarnings } from "../../../src/scenario/init/study/actors.js";
-import { etcdAlternatives } from "../../../src/scenario/init/study/alternatives.js";
-import { objectives } from "../../../src/scenario/init/study/questions.js";
-import { studyRunbooks } from "../../../src/scenario/init/study/recovery.js";
-import type { Site } from "../../../src/scenario/init/study/sites.js";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import type { Model } from "../../../src/cluster/model/model.ts";
+import type { ClusterFacts } from "../../../src/scenario/init/facts.ts";
+import { actors, runbookUs, runbookWarnings } from "../../../src/scenario/init/study/actors.ts";
+import { etcdAlternatives } from "../../../src/scenario/init/study/alternatives.ts";
+import { objectives } from "../../../src/scenario/init/study/questions.ts";
+import { studyRunbooks } from "../../../src/scenario/init/study/recovery.ts";
+import type { Site } from "../../../src/scenario/init/study/sites.ts";
 import {
   type Store,
   statelessRows,
   storeData,
   storeRules,
   studyStores,
-} from "../../../src/scenario/init/study/stores.js";
-import { constant, DB, modelWith, type Partly, partly } from "../../hand-made.js";
+} from "../../../src/scenario/init/study/stores.ts";
+import { constant, DB, modelWith, type Partly, partly } from "../../hand-made.ts";
 
 /** "ab c" has the site AB with the centres a and b, and the site C with c. */
 function sitesOf(shape: string): Site[] {

@@ -1,10 +1,10 @@
 /** Performs the generated runbook of every profile, from the failure to the end of the way back. */
 import { expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { MINUTE } from "../../../src/base/units/time.js";
-import { runModel } from "../../../src/cluster/simulate.js";
-import { BUILT_IN_PROFILES } from "../../../src/scenario/applications/registry.js";
-import { studyOf, THREE_CENTRES, tableWith } from "./generated-study.js";
+import { present } from "../../../src/base/assert.ts";
+import { MINUTE } from "../../../src/base/units/time.ts";
+import { runModel } from "../../../src/cluster/simulate.ts";
+import { BUILT_IN_PROFILES } from "../../../src/scenario/applications/registry.ts";
+import { studyOf, THREE_CENTRES, tableWith } from "./generated-study.ts";
 
 const FAILURE = "  failures:\n    - { name: lost, kind: power, scope: { site: city }, at: 4m, for: 14m }\n";
 

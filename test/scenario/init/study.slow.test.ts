@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
-import { BUILT_IN_PROFILES } from "../../../src/scenario/applications/registry.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import type { load } from "./fixtures.js";
-import { studyOf, THREE_CENTRES, tableWith } from "./generated-study.js";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
+import { BUILT_IN_PROFILES } from "../../../src/scenario/applications/registry.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import type { load } from "./fixtures.ts";
+import { studyOf, THREE_CENTRES, tableWith } from "./generated-study.ts";
 
 describe("A generated study", () => {
   it("recovers from the loss of the city in the time of its runbook, and loses the lag", () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { placeholderPath } from "../../../src/scenario/assumptions.js";
-import { parseSites, spreadMembers } from "../../../src/scenario/init/study/sites.js";
+import { placeholderPath } from "../../../src/scenario/assumptions.ts";
+import { parseSites, spreadMembers } from "../../../src/scenario/init/study/sites.ts";
 
 describe("The sites of a study", () => {
   it("may have spaces, and the name of their only centre", () => {

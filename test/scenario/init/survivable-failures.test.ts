@@ -1,7 +1,7 @@
 /** Tests which failures the objective of a generated scenario covers. */
 import { expect, it } from "vitest";
-import { LABEL_RACK } from "../../../src/topology/topology.js";
-import { init } from "./fixtures.js";
+import { LABEL_RACK } from "../../../src/topology/topology.ts";
+import { init } from "./fixtures.ts";
 
 /** Each place is `region/zone` or `region/zone/rack`. */
 function nodesIn(places: string) {

@@ -1,17 +1,17 @@
 /** Reads tables of services as companies keep them: in workbooks, in Chinese, and with further columns. */
 
 import { describe, expect, it } from "vitest";
-import { openedFile } from "../../../src/app/web/page/accepted-files.js";
-import { readSheet } from "../../../src/drill/measured.js";
-import { readForecast } from "../../../src/kube/read/forecast.js";
-import { readPrices } from "../../../src/kube/read/prices.js";
-import { formatProblem, Problems } from "../../../src/kube/read/problems.js";
-import type { TableContent } from "../../../src/kube/read/table-file.js";
-import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
-import { readTables } from "../../../src/scenario/init/table/table.js";
-import { isTable, openTables } from "../../../src/scenario/init/table/table-files.js";
-import { unusedDurationColumns } from "../../../src/scenario/init/table/unused-durations.js";
-import { GBK_TABLE, SAVED_WORKBOOKS, savedWorkbook, workbookOf } from "../../kube/hand-made-workbooks.js";
+import { openedFile } from "../../../src/app/web/page/accepted-files.ts";
+import { readSheet } from "../../../src/drill/measured.ts";
+import { readForecast } from "../../../src/kube/read/forecast.ts";
+import { readPrices } from "../../../src/kube/read/prices.ts";
+import { formatProblem, Problems } from "../../../src/kube/read/problems.ts";
+import type { TableContent } from "../../../src/kube/read/table-file.ts";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
+import { readTables } from "../../../src/scenario/init/table/table.ts";
+import { isTable, openTables } from "../../../src/scenario/init/table/table-files.ts";
+import { unusedDurationColumns } from "../../../src/scenario/init/table/unused-durations.ts";
+import { GBK_TABLE, SAVED_WORKBOOKS, savedWorkbook, workbookOf } from "../../kube/hand-made-workbooks.ts";
 
 const sourceOf = (content: TableContent, path = "t") =>
   withTexts(NO_FILES, "", [

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { BadInput } from "../../../src/experiments/input/bad-input.js";
-import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
-import { generateScenario } from "../../../src/scenario/init/generate.js";
-import { load } from "./fixtures.js";
+import { BadInput } from "../../../src/experiments/input/bad-input.ts";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
+import { generateScenario } from "../../../src/scenario/init/generate.ts";
+import { load } from "./fixtures.ts";
 
 function scenarioOf(table: string, manifests = "") {
   const inputs = [

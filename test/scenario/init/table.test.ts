@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { openedFile } from "../../../src/app/web/page/accepted-files.js";
-import { decodeText } from "../../../src/base/units/text.js";
-import { BadInput } from "../../../src/experiments/input/bad-input.js";
-import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
-import { readSource } from "../../../src/scenario/init/source.js";
+import { openedFile } from "../../../src/app/web/page/accepted-files.ts";
+import { decodeText } from "../../../src/base/units/text.ts";
+import { BadInput } from "../../../src/experiments/input/bad-input.ts";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
+import { readSource } from "../../../src/scenario/init/source.ts";
 
 function read(texts: Readonly<Record<string, string>>, strict = false) {
   const files = Object.entries(texts).map(([path, text]) => openedFile(path, Buffer.from(text)));

@@ -2,14 +2,14 @@
 
 import { type Cell, type ConditionalRule, type WriteSheet, writeXlsx } from "hucre/xlsx";
 import { describe, expect, it } from "vitest";
-import { openedFile } from "../../../src/app/web/page/accepted-files.js";
-import { savedBytes } from "../../../src/app/web/saved-bytes.js";
-import { tableReadings } from "../../../src/app/web/table-readings.js";
-import { present } from "../../../src/base/assert.js";
-import { readForecast } from "../../../src/kube/read/forecast.js";
-import { readPrices } from "../../../src/kube/read/prices.js";
-import { formatProblem, Problems } from "../../../src/kube/read/problems.js";
-import { readTables } from "../../../src/scenario/init/table/table.js";
+import { openedFile } from "../../../src/app/web/page/accepted-files.ts";
+import { savedBytes } from "../../../src/app/web/saved-bytes.ts";
+import { tableReadings } from "../../../src/app/web/table-readings.ts";
+import { present } from "../../../src/base/assert.ts";
+import { readForecast } from "../../../src/kube/read/forecast.ts";
+import { readPrices } from "../../../src/kube/read/prices.ts";
+import { formatProblem, Problems } from "../../../src/kube/read/problems.ts";
+import { readTables } from "../../../src/scenario/init/table/table.ts";
 
 type TestCell = string | number | Partial<Cell>;
 

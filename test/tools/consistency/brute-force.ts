@@ -3,8 +3,8 @@
  * that is consistent with their call and return times. An operation without a response may also be left out,
  * because it may never have taken effect.
  */
-import type { KeyValue, KvOutcome, KvRequest, Operation } from "../../../tools/consistency/history.js";
-import { NaiveStore } from "./naive-store.js";
+import type { KeyValue, KvOutcome, KvRequest, Operation } from "../../../tools/consistency/history.ts";
+import { NaiveStore } from "./naive-store.ts";
 
 /**
  * Returns whether the history is linearizable. The search is only fast enough for up to about seven

@@ -2,8 +2,8 @@
  * Corrupts a valid history of etcd operations, to test that the consistency checkers detect the corruption.
  */
 
-import type { RandomStream } from "../../../src/engine/random.js";
-import type { KeyValue, KvOutcome, Operation, RangeOutcome } from "../../../tools/consistency/history.js";
+import type { RandomStream } from "../../../src/engine/random.ts";
+import type { KeyValue, KvOutcome, Operation, RangeOutcome } from "../../../tools/consistency/history.ts";
 
 /**
  * Returns the history with a random change to one response, either to its revision or to its result. The

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
-import type { Request, Response, WatchResponse } from "../../../src/etcd/requests.js";
+import type { Request, Response, WatchResponse } from "../../../src/etcd/requests.ts";
 import {
   covers,
   describeOperation,
   isKvOutcome,
   isKvRequest,
   type Operation,
-} from "../../../tools/consistency/history.js";
-import type { WatchRecordResponse } from "../../../tools/consistency/watches.js";
+} from "../../../tools/consistency/history.ts";
+import type { WatchRecordResponse } from "../../../tools/consistency/watches.ts";
 
 /** Converts a request and its response to an operation, as a history recorder does. */
 function operationOf(request: Request, response: Response): Operation | undefined {

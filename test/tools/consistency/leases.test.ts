@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import { checkLeases, type LeaseRecord } from "../../../tools/consistency/leases.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { checkLeases, type LeaseRecord } from "../../../tools/consistency/leases.ts";
 
 const lease: LeaseRecord = {
   id: 7,

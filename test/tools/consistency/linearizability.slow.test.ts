@@ -1,11 +1,11 @@
 /** Tests the linearizability checker with random histories of an atomic store, and against brute force. */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { checkLinearizability } from "../../../tools/consistency/linearizability.js";
-import { isLinearizableByBruteForce } from "./brute-force.js";
-import { corrupt } from "./corrupt.js";
-import { randomHistory } from "./random-history.js";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { checkLinearizability } from "../../../tools/consistency/linearizability.ts";
+import { isLinearizableByBruteForce } from "./brute-force.ts";
+import { corrupt } from "./corrupt.ts";
+import { randomHistory } from "./random-history.ts";
 
 const shapes = fc.record({
   seed: fc.integer({ min: 0, max: 1_000_000_000 }),

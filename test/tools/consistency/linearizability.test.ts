@@ -1,8 +1,8 @@
 /** Tests the linearizability checker with small explicit histories, and bounds its work on large ones. */
 import { describe, expect, it } from "vitest";
-import type { KeyValue, KvAnswer, KvRequest, Operation, Put } from "../../../tools/consistency/history.js";
-import { checkLinearizability } from "../../../tools/consistency/linearizability.js";
-import { randomHistory } from "./random-history.js";
+import type { KeyValue, KvAnswer, KvRequest, Operation, Put } from "../../../tools/consistency/history.ts";
+import { checkLinearizability } from "../../../tools/consistency/linearizability.ts";
+import { randomHistory } from "./random-history.ts";
 
 const put = (key: string, value: string): Put => ({ type: "put", key, value });
 const get = (key: string): KvRequest => ({ type: "range", key });

@@ -6,7 +6,7 @@ import type {
   KvRequest,
   TxnPart,
   TxnPartOutcome,
-} from "../../../tools/consistency/history.js";
+} from "../../../tools/consistency/history.ts";
 
 export class NaiveStore {
   revision = 1;

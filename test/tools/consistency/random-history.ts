@@ -3,9 +3,9 @@
  * its call and its return.
  */
 
-import { type RandomStream, RandomStreams } from "../../../src/engine/random.js";
-import type { KvAnswer, KvRequest, Operation } from "../../../tools/consistency/history.js";
-import { NaiveStore } from "./naive-store.js";
+import { type RandomStream, RandomStreams } from "../../../src/engine/random.ts";
+import type { KvAnswer, KvRequest, Operation } from "../../../tools/consistency/history.ts";
+import { NaiveStore } from "./naive-store.ts";
 
 export interface HistoryShape {
   readonly seed: number;

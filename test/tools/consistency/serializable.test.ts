@@ -1,10 +1,10 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { StoreHistory, tombstone } from "../../../tools/consistency/changes.js";
-import type { KeyValue } from "../../../tools/consistency/history.js";
-import { checkSerializableReads, type SerializableRead } from "../../../tools/consistency/serializable.js";
-import { randomStore, staleReads } from "./stale-store.js";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { StoreHistory, tombstone } from "../../../tools/consistency/changes.ts";
+import type { KeyValue } from "../../../tools/consistency/history.ts";
+import { checkSerializableReads, type SerializableRead } from "../../../tools/consistency/serializable.ts";
+import { randomStore, staleReads } from "./stale-store.ts";
 
 const one: KeyValue = { key: "x", value: "1", createRevision: 2, modRevision: 2, version: 1, lease: 0 };
 const two: KeyValue = { ...one, value: "2", modRevision: 3, version: 2 };

@@ -3,17 +3,17 @@
  * the consistency checkers.
  */
 
-import type { RandomStream } from "../../../src/engine/random.js";
+import type { RandomStream } from "../../../src/engine/random.ts";
 import {
   type RevisionChanges,
   replayChanges,
   type StoreHistory,
-} from "../../../tools/consistency/changes.js";
-import { covers, type KeyRange, type Operation } from "../../../tools/consistency/history.js";
-import { checkLinearizability } from "../../../tools/consistency/linearizability.js";
-import type { SerializableRead } from "../../../tools/consistency/serializable.js";
-import type { WatchRecord, WatchRecordResponse } from "../../../tools/consistency/watches.js";
-import { randomHistory } from "./random-history.js";
+} from "../../../tools/consistency/changes.ts";
+import { covers, type KeyRange, type Operation } from "../../../tools/consistency/history.ts";
+import { checkLinearizability } from "../../../tools/consistency/linearizability.ts";
+import type { SerializableRead } from "../../../tools/consistency/serializable.ts";
+import type { WatchRecord, WatchRecordResponse } from "../../../tools/consistency/watches.ts";
+import { randomHistory } from "./random-history.ts";
 
 /**
  * Returns a random history in which every operation has a response, together with the changes that the

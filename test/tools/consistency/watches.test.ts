@@ -4,10 +4,10 @@
  */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { type ChangeEvent, StoreHistory, tombstone } from "../../../tools/consistency/changes.js";
-import { checkWatches, type WatchRecord } from "../../../tools/consistency/watches.js";
-import { randomStore, randomWatch } from "./stale-store.js";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { type ChangeEvent, StoreHistory, tombstone } from "../../../tools/consistency/changes.ts";
+import { checkWatches, type WatchRecord } from "../../../tools/consistency/watches.ts";
+import { randomStore, randomWatch } from "./stale-store.ts";
 
 function put(
   key: string,

@@ -1,11 +1,11 @@
 /** Runs a sample of `npm run fuzz:etcd` and checks that the fuzzer detects every injected bug. */
 import { describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
-import { randomPlan } from "../../../tools/fuzz/generate.js";
-import { BUG_NAMES, type BugName, type FuzzPlan } from "../../../tools/fuzz/plan.js";
-import { executePlan } from "../../../tools/fuzz/run.js";
-import { shrink } from "../../../tools/fuzz/shrink.js";
-import { addResults, EMPTY_RESULT, runBatch } from "../../../tools/fuzz/task.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import { randomPlan } from "../../../tools/fuzz/generate.ts";
+import { BUG_NAMES, type BugName, type FuzzPlan } from "../../../tools/fuzz/plan.ts";
+import { executePlan } from "../../../tools/fuzz/run.ts";
+import { shrink } from "../../../tools/fuzz/shrink.ts";
+import { addResults, EMPTY_RESULT, runBatch } from "../../../tools/fuzz/task.ts";
 
 const RUNS = 20;
 const SHRINK_TRIES = 60;

@@ -7,9 +7,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
-import type { FuzzPlan } from "../../../tools/fuzz/plan.js";
+import type { FuzzPlan } from "../../../tools/fuzz/plan.ts";
 
-const COMMAND = fileURLToPath(new URL("../../../build/tools/fuzz/main.js", import.meta.url));
+const COMMAND = fileURLToPath(new URL("../../../tools/fuzz/main.ts", import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), "seatrial-fuzz-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 

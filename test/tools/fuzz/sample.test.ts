@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { runBatch } from "../../../tools/fuzz/task.js";
+import { runBatch } from "../../../tools/fuzz/task.ts";
 
 // The slow tests run other seeds.
 it("the etcd fuzzer finds no violation in eight runs", () => {

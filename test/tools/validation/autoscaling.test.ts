@@ -3,9 +3,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { autoscalingReplayOf } from "../../../tools/validation/autoscaling/replay.js";
-import { formatDifference } from "../../../tools/validation/decisions/differences.js";
-import { type Json, readObject, UnreadableRecording } from "../../../tools/validation/decisions/recording.js";
+import { autoscalingReplayOf } from "../../../tools/validation/autoscaling/replay.ts";
+import { formatDifference } from "../../../tools/validation/decisions/differences.ts";
+import { type Json, readObject, UnreadableRecording } from "../../../tools/validation/decisions/recording.ts";
 
 const RECORDINGS = fileURLToPath(new URL("../../../tools/recordings/", import.meta.url));
 const read = (folder: string, name: string) => readObject(readFileSync(join(RECORDINGS, folder, name)));

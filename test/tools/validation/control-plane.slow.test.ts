@@ -6,10 +6,10 @@ import {
   readCentres,
   rebuildCentres,
   simulateCentres,
-} from "../../../tools/validation/control-plane/centres-run.js";
-import { validate } from "../../../tools/validation/control-plane/main.js";
-import { UnusableRecording } from "../../../tools/validation/control-plane/recording.js";
-import { median, quantileOf, ranksApart, spread } from "../../../tools/validation/control-plane/samples.js";
+} from "../../../tools/validation/control-plane/centres-run.ts";
+import { validate } from "../../../tools/validation/control-plane/main.ts";
+import { UnusableRecording } from "../../../tools/validation/control-plane/recording.ts";
+import { median, quantileOf, ranksApart, spread } from "../../../tools/validation/control-plane/samples.ts";
 
 const FOLDER = "tools/recordings/control-plane-1.36";
 

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { differencesFrom } from "../../../tools/validation/damaged-data/compare.js";
-import { postgresqlPrograms } from "../../../tools/validation/damaged-data/postgresql.js";
-import { recordDamage } from "../../../tools/validation/damaged-data/record.js";
+import { present } from "../../../src/base/assert.ts";
+import { differencesFrom } from "../../../tools/validation/damaged-data/compare.ts";
+import { postgresqlPrograms } from "../../../tools/validation/damaged-data/postgresql.ts";
+import { recordDamage } from "../../../tools/validation/damaged-data/record.ts";
 
 const programs = postgresqlPrograms();
 

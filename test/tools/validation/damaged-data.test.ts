@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { differencesFrom } from "../../../tools/validation/damaged-data/compare.js";
-import { RECORDING_FILE, readDamageRecording } from "../../../tools/validation/damaged-data/recording.js";
+import { present } from "../../../src/base/assert.ts";
+import { differencesFrom } from "../../../tools/validation/damaged-data/compare.ts";
+import { RECORDING_FILE, readDamageRecording } from "../../../tools/validation/damaged-data/recording.ts";
 
 const { trials, writesPerSecond } = readDamageRecording(readFileSync(RECORDING_FILE, "utf8"));
 const trialOf = (name: string) =>

@@ -8,14 +8,14 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { conformance } from "../../../tools/validation/conformance.js";
-import { formatDifference } from "../../../tools/validation/decisions/differences.js";
+import { conformance } from "../../../tools/validation/conformance.ts";
+import { formatDifference } from "../../../tools/validation/decisions/differences.ts";
 import {
   type RecordedStep,
   readRecording,
   UnreadableRecording,
-} from "../../../tools/validation/decisions/recording.js";
-import { replayOwn, replayStepwise } from "../../../tools/validation/decisions/replay.js";
+} from "../../../tools/validation/decisions/recording.ts";
+import { replayOwn, replayStepwise } from "../../../tools/validation/decisions/replay.ts";
 
 const RECORDINGS = fileURLToPath(new URL("../../../tools/recordings/kube-scheduler-1.34/", import.meta.url));
 const read = (name: string) => readRecording(readFileSync(join(RECORDINGS, name)));

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { compare, passes } from "../../../tools/validation/drills/compare.js";
-import { type Prediction, predict } from "../../../tools/validation/drills/predict.js";
-import { type Drill, readDrill } from "../../../tools/validation/drills/recording.js";
+import { compare, passes } from "../../../tools/validation/drills/compare.ts";
+import { type Prediction, predict } from "../../../tools/validation/drills/predict.ts";
+import { type Drill, readDrill } from "../../../tools/validation/drills/recording.ts";
 
 const read = (name: string) => readFileSync(`tools/recordings/drills/${name}`, "utf8");
 const NOTHING = { writesStopped: 0, writesLost: 0, refused: [], notScored: [] };

@@ -1,20 +1,20 @@
 /** Tests the comparison with Raft's published election experiments. CI runs the whole comparison with `npm run validate:raft-paper`. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { checkRow, isPlausible } from "../../../tools/validation/elections/checks.js";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { checkRow, isPlausible } from "../../../tools/validation/elections/checks.ts";
 import {
   type ElectionSetting,
   simulateElection,
   writesOf,
-} from "../../../tools/validation/elections/election.js";
+} from "../../../tools/validation/elections/election.ts";
 import {
   FIGURE_16,
   type PublishedRow,
   SPLIT_VOTES,
   WAN,
-} from "../../../tools/validation/elections/published.js";
-import { splitVoteProbability } from "../../../tools/validation/elections/split-vote.js";
+} from "../../../tools/validation/elections/published.ts";
+import { splitVoteProbability } from "../../../tools/validation/elections/split-vote.ts";
 
 const PUBLISHED = "tools/recordings/etcd-3.5/raft-paper-figure16.json";
 

@@ -6,13 +6,13 @@ import {
   conditionAt,
   idleClosedMs,
   pickWeightedRoundRobin,
-} from "../../../tools/validation/entry-points/rules/backend.js";
+} from "../../../tools/validation/entry-points/rules/backend.ts";
 import {
   pickEndpoint,
   staleConntrackProbability,
-} from "../../../tools/validation/entry-points/rules/dnat.js";
-import { lookUp, readResolvConf, recordCachedMs } from "../../../tools/validation/entry-points/rules/dns.js";
-import { fillBuckets, nextHop, rebalance } from "../../../tools/validation/entry-points/rules/ecmp.js";
+} from "../../../tools/validation/entry-points/rules/dnat.ts";
+import { lookUp, readResolvConf, recordCachedMs } from "../../../tools/validation/entry-points/rules/dns.ts";
+import { fillBuckets, nextHop, rebalance } from "../../../tools/validation/entry-points/rules/ecmp.ts";
 import {
   HAPROXY_DEFAULTS,
   type HaproxySettings,
@@ -20,7 +20,7 @@ import {
   markUpAfterMs,
   serveByHaproxy,
   slowStartFraction,
-} from "../../../tools/validation/entry-points/rules/haproxy.js";
+} from "../../../tools/validation/entry-points/rules/haproxy.ts";
 import {
   attempt,
   freshPeer,
@@ -28,8 +28,8 @@ import {
   NGINX_DEFAULTS,
   pickPeer,
   recordFailure,
-} from "../../../tools/validation/entry-points/rules/nginx.js";
-import { fullAllowance, maySendIcmp } from "../../../tools/validation/entry-points/rules/refusals.js";
+} from "../../../tools/validation/entry-points/rules/nginx.ts";
+import { fullAllowance, maySendIcmp } from "../../../tools/validation/entry-points/rules/refusals.ts";
 
 const ALMOST_ONE = 1 - 2 ** -32;
 

@@ -5,11 +5,11 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { checkReferenceModel, checkSimulator } from "../../../tools/validation/entry-points/check.js";
-import { kolmogorovSmirnov } from "../../../tools/validation/entry-points/evaluate.js";
-import { readEntryPointCase } from "../../../tools/validation/entry-points/recording.js";
-import { recorded } from "./made-up-entry-point.js";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { checkReferenceModel, checkSimulator } from "../../../tools/validation/entry-points/check.ts";
+import { kolmogorovSmirnov } from "../../../tools/validation/entry-points/evaluate.ts";
+import { readEntryPointCase } from "../../../tools/validation/entry-points/recording.ts";
+import { recorded } from "./made-up-entry-point.ts";
 
 const FOLDER = "tools/recordings/front-doors";
 const read = (name: string) => readEntryPointCase(readFileSync(join(FOLDER, `${name}.json`), "utf8"));

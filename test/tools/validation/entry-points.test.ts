@@ -3,13 +3,13 @@
  * of real ones during a failure.
  */
 import { describe, expect, it } from "vitest";
-import { checkReferenceModel } from "../../../tools/validation/entry-points/check.js";
-import { readHaproxyConfig } from "../../../tools/validation/entry-points/haproxy.js";
-import { readNginxConfig } from "../../../tools/validation/entry-points/nginx.js";
-import { readEntryPointCase } from "../../../tools/validation/entry-points/recording.js";
-import { Stalls } from "../../../tools/validation/entry-points/stalls.js";
-import { UnusableFile } from "../../../tools/validation/etcd/fields.js";
-import { recorded } from "./made-up-entry-point.js";
+import { checkReferenceModel } from "../../../tools/validation/entry-points/check.ts";
+import { readHaproxyConfig } from "../../../tools/validation/entry-points/haproxy.ts";
+import { readNginxConfig } from "../../../tools/validation/entry-points/nginx.ts";
+import { readEntryPointCase } from "../../../tools/validation/entry-points/recording.ts";
+import { Stalls } from "../../../tools/validation/entry-points/stalls.ts";
+import { UnusableFile } from "../../../tools/validation/etcd/fields.ts";
+import { recorded } from "./made-up-entry-point.ts";
 
 const TRIALS = 100;
 

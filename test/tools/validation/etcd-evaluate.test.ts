@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { evaluate } from "../../../tools/validation/etcd/evaluate.js";
-import type { Rule, Statistic } from "../../../tools/validation/etcd/statistic.js";
+import { evaluate } from "../../../tools/validation/etcd/evaluate.ts";
+import type { Rule, Statistic } from "../../../tools/validation/etcd/statistic.ts";
 
 /** Simulated times: 1000, 1001, …, 1999 ms. */
 const SPREAD = Array.from({ length: 1000 }, (_, index) => 1000 + index);

@@ -2,10 +2,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { readFile } from "../../../tools/validation/etcd/files.js";
-import { compareCases, readCases } from "../../../tools/validation/etcd/main.js";
-import type { FileReport } from "../../../tools/validation/etcd/report.js";
-import { markdownOf, missed, tableOf } from "../../../tools/validation/etcd/report.js";
+import { readFile } from "../../../tools/validation/etcd/files.ts";
+import { compareCases, readCases } from "../../../tools/validation/etcd/main.ts";
+import type { FileReport } from "../../../tools/validation/etcd/report.ts";
+import { markdownOf, missed, tableOf } from "../../../tools/validation/etcd/report.ts";
 
 const FOLDER = "tools/recordings/etcd-3.5";
 

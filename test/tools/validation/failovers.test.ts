@@ -1,9 +1,9 @@
 /** Tests that `validate:failovers` fails on recordings that the model does not match. CI runs it on the real ones. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { checkSeries, passes } from "../../../tools/validation/failovers/compare.js";
-import { unmodelledSettings } from "../../../tools/validation/failovers/programs.js";
-import { readSeries } from "../../../tools/validation/failovers/recording.js";
+import { checkSeries, passes } from "../../../tools/validation/failovers/compare.ts";
+import { unmodelledSettings } from "../../../tools/validation/failovers/programs.ts";
+import { readSeries } from "../../../tools/validation/failovers/recording.ts";
 
 const FOLDER = "tools/recordings/failovers";
 

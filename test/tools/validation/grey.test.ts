@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { compare, passes } from "../../../tools/validation/grey/compare.js";
-import { predict } from "../../../tools/validation/grey/predict.js";
-import { readTrial } from "../../../tools/validation/grey/recording.js";
+import { compare, passes } from "../../../tools/validation/grey/compare.ts";
+import { predict } from "../../../tools/validation/grey/predict.ts";
+import { readTrial } from "../../../tools/validation/grey/recording.ts";
 
 const read = (name: string) => readFileSync(`tools/recordings/grey/${name}`, "utf8");
 const compared = (trial: string, scenario: string) =>

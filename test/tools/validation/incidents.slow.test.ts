@@ -1,10 +1,10 @@
 import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { checkIncident } from "../../../tools/validation/incidents/compare.js";
-import { outcomeOf } from "../../../tools/validation/incidents/outcome.js";
-import { readIncident } from "../../../tools/validation/incidents/recording.js";
-import { incidentScenario } from "../../../tools/validation/incidents/setup.js";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { checkIncident } from "../../../tools/validation/incidents/compare.ts";
+import { outcomeOf } from "../../../tools/validation/incidents/outcome.ts";
+import { readIncident } from "../../../tools/validation/incidents/recording.ts";
+import { incidentScenario } from "../../../tools/validation/incidents/setup.ts";
 
 const incident = (name: string) =>
   readIncident(fileURLToPath(new URL(`../../../tools/recordings/incidents-1.34/${name}`, import.meta.url)));

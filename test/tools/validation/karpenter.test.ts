@@ -1,8 +1,8 @@
 /** Checks that the comparison with Karpenter can fail. CI runs `npm run conformance` on all recordings. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { packageFile } from "../../../src/base/package-files.js";
-import { autoscalingReplayOf } from "../../../tools/validation/autoscaling/replay.js";
+import { packageFile } from "../../../src/base/package-files.ts";
+import { autoscalingReplayOf } from "../../../tools/validation/autoscaling/replay.ts";
 
 const FOLDER = "tools/recordings/karpenter";
 const textOf = (name: string): string => readFileSync(packageFile(`${FOLDER}/${name}`), "utf8");

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { checkKnownMisses, type Misses, readKnownMisses } from "../../../tools/validation/known-misses.js";
+import { checkKnownMisses, type Misses, readKnownMisses } from "../../../tools/validation/known-misses.ts";
 
 function check(found: Misses): { code: number; lines: string[] } {
   const lines: string[] = [];

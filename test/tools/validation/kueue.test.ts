@@ -1,10 +1,10 @@
 /** Checks that the comparison with Kueue can fail. CI runs `npm run conformance` on all recordings. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { present } from "../../../src/base/assert.js";
-import { formatDifference } from "../../../tools/validation/decisions/differences.js";
-import { readObject } from "../../../tools/validation/decisions/recording.js";
-import { kueueRecordingOf, replayKueue } from "../../../tools/validation/kueue/replay.js";
+import { present } from "../../../src/base/assert.ts";
+import { formatDifference } from "../../../tools/validation/decisions/differences.ts";
+import { readObject } from "../../../tools/validation/decisions/recording.ts";
+import { kueueRecordingOf, replayKueue } from "../../../tools/validation/kueue/replay.ts";
 
 const FOLDER = new URL("../../../tools/recordings/kueue/", import.meta.url);
 const read = (name: string) =>

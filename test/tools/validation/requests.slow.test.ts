@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { afterAll, describe, expect, it } from "vitest";
-import { manifestsOf } from "../../../tools/validation/requests/checks.js";
-import { validateRequests } from "../../../tools/validation/requests/command.js";
-import type { Truth } from "../../../tools/validation/requests/recording.js";
+import { manifestsOf } from "../../../tools/validation/requests/checks.ts";
+import { validateRequests } from "../../../tools/validation/requests/command.ts";
+import type { Truth } from "../../../tools/validation/requests/recording.ts";
 
 const SHOP = fileURLToPath(new URL("../../../tools/recordings/requests-1.34/shop", import.meta.url));
 const top = mkdtempSync(join(tmpdir(), "seatrial-requests-"));

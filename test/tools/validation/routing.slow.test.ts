@@ -2,9 +2,9 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { checkRecording, missesOf } from "../../../tools/validation/routing/compare.js";
-import { readRecording } from "../../../tools/validation/routing/recording.js";
-import { Workspace } from "../../app/cli/harness.js";
+import { checkRecording, missesOf } from "../../../tools/validation/routing/compare.ts";
+import { readRecording } from "../../../tools/validation/routing/recording.ts";
+import { Workspace } from "../../app/cli/harness.ts";
 
 const MAIN = "build/tools/validation/routing/main.js";
 const FOLDER = "tools/recordings/routed-wan";

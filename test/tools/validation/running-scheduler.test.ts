@@ -4,15 +4,15 @@
  */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { formatDifference } from "../../../tools/validation/decisions/differences.js";
-import { type Json, readObject, UnreadableRecording } from "../../../tools/validation/decisions/recording.js";
+import { formatDifference } from "../../../tools/validation/decisions/differences.ts";
+import { type Json, readObject, UnreadableRecording } from "../../../tools/validation/decisions/recording.ts";
 import {
   type RecordedAttempt,
   type RecordedEvent,
   runningRecordingOf,
-} from "../../../tools/validation/running-scheduler/recording.js";
-import { replayRunning } from "../../../tools/validation/running-scheduler/replay.js";
-import { withoutTaintNames } from "../../../tools/validation/running-scheduler/wording.js";
+} from "../../../tools/validation/running-scheduler/recording.ts";
+import { replayRunning } from "../../../tools/validation/running-scheduler/replay.ts";
+import { withoutTaintNames } from "../../../tools/validation/running-scheduler/wording.ts";
 
 const FOLDER = new URL("../../../tools/recordings/kube-scheduler-1.34-running/", import.meta.url);
 const read = (file: string) => readObject(readFileSync(new URL(file, FOLDER)));

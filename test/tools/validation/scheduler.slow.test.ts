@@ -5,8 +5,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { validate } from "../../../tools/validation/control-plane/main.js";
-import { UnusableRecording } from "../../../tools/validation/control-plane/recording.js";
+import { validate } from "../../../tools/validation/control-plane/main.ts";
+import { UnusableRecording } from "../../../tools/validation/control-plane/recording.ts";
 
 const FOLDER = "tools/recordings/control-plane-1.36";
 

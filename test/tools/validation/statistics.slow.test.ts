@@ -3,11 +3,11 @@
  * validate:statistics` runs a thousand simulated studies.
  */
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { normalQuantile } from "../../../src/engine/special-functions.js";
-import { detectableDifference, meanInterval } from "../../../src/experiments/statistics/statistics.js";
-import { evaluateTrials } from "../../../tools/validation/statistics/evaluate.js";
-import { isDifferent, runTrials } from "../../../tools/validation/statistics/trials.js";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { normalQuantile } from "../../../src/engine/special-functions.ts";
+import { detectableDifference, meanInterval } from "../../../src/experiments/statistics/statistics.ts";
+import { evaluateTrials } from "../../../tools/validation/statistics/evaluate.ts";
+import { isDifferent, runTrials } from "../../../tools/validation/statistics/trials.ts";
 
 const random = new RandomStreams("statistics").counted("normal");
 const normal = (a: number, b: number): number => normalQuantile(random.uniform(a, b));

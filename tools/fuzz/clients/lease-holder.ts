@@ -3,16 +3,16 @@
  * whenever a third of the TTL has passed. If it loses the lease, it requests a new one. After a failed
  * request it tries the next member.
  */
-import { assert } from "../../../src/base/assert.js";
-import { type Micros, SECOND } from "../../../src/base/units/time.js";
-import type { CallResult, ClientHost, Sleeper } from "../../../src/etcd/clients/client.js";
-import type { OperationRecord, Target } from "../../../src/etcd/clients/client-record.js";
+import { assert } from "../../../src/base/assert.ts";
+import { type Micros, SECOND } from "../../../src/base/units/time.ts";
+import type { CallResult, ClientHost, Sleeper } from "../../../src/etcd/clients/client.ts";
+import type { OperationRecord, Target } from "../../../src/etcd/clients/client-record.ts";
 import {
   type PlannedOperation,
   recordOf,
   type WorkloadOptions,
-} from "../../../src/etcd/clients/workloads.js";
-import type { LeaseKeepAliveRequest, ResponseBody } from "../../../src/etcd/requests.js";
+} from "../../../src/etcd/clients/workloads.ts";
+import type { LeaseKeepAliveRequest, ResponseBody } from "../../../src/etcd/requests.ts";
 
 export interface LeaseHolderOptions extends WorkloadOptions {
   readonly targets: readonly Target[];

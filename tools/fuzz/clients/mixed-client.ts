@@ -4,20 +4,20 @@
  * have a lease, so a lease expiry cannot delete them. The client attaches a separate key, `lease/NAME`, to
  * its lease.
  */
-import { assert, unreachable } from "../../../src/base/assert.js";
-import type { Micros } from "../../../src/base/units/time.js";
-import type { CounterBasedStream, RandomStreams } from "../../../src/engine/random.js";
-import { quantile, type Variate } from "../../../src/engine/variates.js";
-import type { ClientHost } from "../../../src/etcd/clients/client.js";
-import type { ClientOperation, ClientRecord, Target } from "../../../src/etcd/clients/client-record.js";
+import { assert, unreachable } from "../../../src/base/assert.ts";
+import type { Micros } from "../../../src/base/units/time.ts";
+import type { CounterBasedStream, RandomStreams } from "../../../src/engine/random.ts";
+import { quantile, type Variate } from "../../../src/engine/variates.ts";
+import type { ClientHost } from "../../../src/etcd/clients/client.ts";
+import type { ClientOperation, ClientRecord, Target } from "../../../src/etcd/clients/client-record.ts";
 import {
   type OperationSource,
   type PlannedOperation,
   readOf,
   SequentialClient,
   type WorkloadOptions,
-} from "../../../src/etcd/clients/workloads.js";
-import type { Compare, KeyValue } from "../../../src/etcd/requests.js";
+} from "../../../src/etcd/clients/workloads.ts";
+import type { Compare, KeyValue } from "../../../src/etcd/requests.ts";
 
 /** "leasedPut" puts the client's own key with its lease attached. */
 export type MixedOperation = ClientOperation | "leasedPut";

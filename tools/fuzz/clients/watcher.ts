@@ -2,18 +2,18 @@
  * A client that watches a key range. When the watch breaks, the client opens a new one on the next member,
  * starting at the first revision that it has not received.
  */
-import { assert } from "../../../src/base/assert.js";
-import type { Micros } from "../../../src/base/units/time.js";
+import { assert } from "../../../src/base/assert.ts";
+import type { Micros } from "../../../src/base/units/time.ts";
 import type {
   ClientHost,
   Sleeper,
   Watch,
   WatchEnd,
   WatchListener,
-} from "../../../src/etcd/clients/client.js";
-import type { Target } from "../../../src/etcd/clients/client-record.js";
-import type { MemberNumber } from "../../../src/etcd/model.js";
-import type { Key, Response, WatchRequest, WatchResponse } from "../../../src/etcd/requests.js";
+} from "../../../src/etcd/clients/client.ts";
+import type { Target } from "../../../src/etcd/clients/client-record.ts";
+import type { MemberNumber } from "../../../src/etcd/model.ts";
+import type { Key, Response, WatchRequest, WatchResponse } from "../../../src/etcd/requests.ts";
 
 export interface WatcherOptions {
   readonly client: string;

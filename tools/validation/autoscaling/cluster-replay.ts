@@ -3,22 +3,22 @@
  * field by field.
  */
 
-import { present } from "../../../src/base/assert.js";
+import { present } from "../../../src/base/assert.ts";
 import {
   EMPTY_SCALE_DOWN_MEMORY,
   type GroupNode,
   SCALE_DOWN_DEFAULTS,
   type ScaleDown,
   scaleDown,
-} from "../../../src/cluster/autoscaling/rules/cluster-autoscaler/scale-down.js";
+} from "../../../src/cluster/autoscaling/rules/cluster-autoscaler/scale-down.ts";
 import {
   bestOf,
   SCALE_UP_DEFAULTS,
   type ScaleUp,
   scaleUp,
-} from "../../../src/cluster/autoscaling/rules/cluster-autoscaler/scale-up.js";
-import type { Pod } from "../../../src/kube/api/pods.js";
-import type { PodInfo } from "../../../src/policies/framework/pod-info.js";
+} from "../../../src/cluster/autoscaling/rules/cluster-autoscaler/scale-up.ts";
+import type { Pod } from "../../../src/kube/api/pods.ts";
+import type { PodInfo } from "../../../src/policies/framework/pod-info.ts";
 import type {
   ClusterRecording,
   Json,
@@ -26,9 +26,9 @@ import type {
   RecordedScaleUp,
   ScaleDownRecording,
   ScaleUpRecording,
-} from "./cluster-recording.js";
-import type { Compare } from "./compare.js";
-import { budgetsOf, readAll, SimulatedCluster } from "./simulated-cluster.js";
+} from "./cluster-recording.ts";
+import type { Compare } from "./compare.ts";
+import { budgetsOf, readAll, SimulatedCluster } from "./simulated-cluster.ts";
 
 const SECOND_US = 1_000_000;
 const SCALE_DOWN_DISABLED = "cluster-autoscaler.kubernetes.io/scale-down-disabled";

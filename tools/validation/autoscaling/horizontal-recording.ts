@@ -2,7 +2,7 @@
  * The file format (version 1) of recordings of the real HorizontalPodAutoscaler controller. Each file holds
  * the successive reconciliations of one HPA.
  */
-import type { PodPhase } from "../../../src/kube/api/pods.js";
+import type { PodPhase } from "../../../src/kube/api/pods.ts";
 
 export interface RecordedPod {
   readonly phase: PodPhase;

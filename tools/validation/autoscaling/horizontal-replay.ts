@@ -3,7 +3,7 @@
  * reconciliation gets the recorded inputs, while the simulated controller keeps its own state between them.
  */
 
-import { horizontalPass } from "../../../src/cluster/autoscaling/rules/horizontal/pass.js";
+import { horizontalPass } from "../../../src/cluster/autoscaling/rules/horizontal/pass.ts";
 import {
   EMPTY_HORIZONTAL_MEMORY,
   type HorizontalFlags,
@@ -15,19 +15,19 @@ import {
   type PodMetric,
   type PodRequests,
   type ScaledPod,
-} from "../../../src/cluster/autoscaling/rules/horizontal/types.js";
-import type { HorizontalPodAutoscalerSpec, MetricSpec } from "../../../src/kube/api/autoscaling.js";
-import { Field } from "../../../src/kube/read/field.js";
-import { readHorizontalPodAutoscalerSpec } from "../../../src/kube/read/kinds/autoscaling.js";
-import { formatProblem, Problems } from "../../../src/kube/read/problems.js";
-import { UnreadableRecording } from "../decisions/recording.js";
-import type { Compare } from "./compare.js";
+} from "../../../src/cluster/autoscaling/rules/horizontal/types.ts";
+import type { HorizontalPodAutoscalerSpec, MetricSpec } from "../../../src/kube/api/autoscaling.ts";
+import { Field } from "../../../src/kube/read/field.ts";
+import { readHorizontalPodAutoscalerSpec } from "../../../src/kube/read/kinds/autoscaling.ts";
+import { formatProblem, Problems } from "../../../src/kube/read/problems.ts";
+import { UnreadableRecording } from "../decisions/recording.ts";
+import type { Compare } from "./compare.ts";
 import type {
   HorizontalRecording,
   RecordedPass,
   RecordedPod,
   RecordedTemplate,
-} from "./horizontal-recording.js";
+} from "./horizontal-recording.ts";
 
 const MS_US = 1_000;
 const SECOND_US = 1_000_000;

@@ -1,27 +1,27 @@
 /** The format of the Karpenter recordings, and their conversion to the state from which the model decides. */
 
-import { parseQuantity } from "../../../src/base/units/quantity.js";
-import { amountsOf, minus, sumOf } from "../../../src/cluster/autoscaling/rules/karpenter/amounts.js";
-import { stateFromObjects, timeUs } from "../../../src/cluster/autoscaling/rules/karpenter/from-objects.js";
-import { instanceTypeOf } from "../../../src/cluster/autoscaling/rules/karpenter/instance-types.js";
+import { parseQuantity } from "../../../src/base/units/quantity.ts";
+import { amountsOf, minus, sumOf } from "../../../src/cluster/autoscaling/rules/karpenter/amounts.ts";
+import { stateFromObjects, timeUs } from "../../../src/cluster/autoscaling/rules/karpenter/from-objects.ts";
+import { instanceTypeOf } from "../../../src/cluster/autoscaling/rules/karpenter/instance-types.ts";
 import {
   labelRequirements,
   WELL_KNOWN_LABELS,
-} from "../../../src/cluster/autoscaling/rules/karpenter/requirements.js";
+} from "../../../src/cluster/autoscaling/rules/karpenter/requirements.ts";
 import type {
   KarpenterSettings,
   KarpenterState,
   Offering,
-} from "../../../src/cluster/autoscaling/rules/karpenter/types.js";
-import type { Labels } from "../../../src/kube/api/metadata.js";
-import type { KubernetesObject } from "../../../src/kube/api/objects.js";
-import type { Pod } from "../../../src/kube/api/pods.js";
-import { firesWithin } from "../../../src/kube/read/cron-times.js";
-import type { Field } from "../../../src/kube/read/field.js";
-import { conditionOf } from "../../../src/kube/read/kinds/pod.js";
-import { readManifests } from "../../../src/kube/read/manifests.js";
-import { formatProblem, Problems } from "../../../src/kube/read/problems.js";
-import { type Json, UnreadableRecording } from "../decisions/recording.js";
+} from "../../../src/cluster/autoscaling/rules/karpenter/types.ts";
+import type { Labels } from "../../../src/kube/api/metadata.ts";
+import type { KubernetesObject } from "../../../src/kube/api/objects.ts";
+import type { Pod } from "../../../src/kube/api/pods.ts";
+import { firesWithin } from "../../../src/kube/read/cron-times.ts";
+import type { Field } from "../../../src/kube/read/field.ts";
+import { conditionOf } from "../../../src/kube/read/kinds/pod.ts";
+import { readManifests } from "../../../src/kube/read/manifests.ts";
+import { formatProblem, Problems } from "../../../src/kube/read/problems.ts";
+import { type Json, UnreadableRecording } from "../decisions/recording.ts";
 
 const LISTS = ["nodePools", "nodeClaims", "nodes", "daemonSets", "podDisruptionBudgets", "pods"] as const;
 

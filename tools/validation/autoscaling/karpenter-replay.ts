@@ -2,32 +2,32 @@
  * Replays a Karpenter recording: writes the model's decision in the recording's format, and compares it with the
  * closest recorded outcome. Everything is compared except the texts of messages.
  */
-import { SECOND } from "../../../src/base/units/time.js";
-import type { StayReason } from "../../../src/cluster/autoscaling/rules/karpenter/candidates.js";
-import { KarpenterCluster } from "../../../src/cluster/autoscaling/rules/karpenter/cluster.js";
-import type { Command } from "../../../src/cluster/autoscaling/rules/karpenter/disrupt.js";
+import { SECOND } from "../../../src/base/units/time.ts";
+import type { StayReason } from "../../../src/cluster/autoscaling/rules/karpenter/candidates.ts";
+import { KarpenterCluster } from "../../../src/cluster/autoscaling/rules/karpenter/cluster.ts";
+import type { Command } from "../../../src/cluster/autoscaling/rules/karpenter/disrupt.ts";
 import {
   cheapestFirst,
   launchesOf,
-} from "../../../src/cluster/autoscaling/rules/karpenter/instance-types.js";
+} from "../../../src/cluster/autoscaling/rules/karpenter/instance-types.ts";
 import {
   type DisruptionPass,
   disruptionPass,
-} from "../../../src/cluster/autoscaling/rules/karpenter/pass.js";
-import { provision } from "../../../src/cluster/autoscaling/rules/karpenter/provision.js";
-import { narrowed, oneOf, termsOf } from "../../../src/cluster/autoscaling/rules/karpenter/requirements.js";
+} from "../../../src/cluster/autoscaling/rules/karpenter/pass.ts";
+import { provision } from "../../../src/cluster/autoscaling/rules/karpenter/provision.ts";
+import { narrowed, oneOf, termsOf } from "../../../src/cluster/autoscaling/rules/karpenter/requirements.ts";
 import type {
   PlannedClaim,
   PodState,
   Schedule,
-} from "../../../src/cluster/autoscaling/rules/karpenter/types.js";
-import { LABEL_CAPACITY_TYPE } from "../../../src/kube/api/karpenter.js";
-import type { Labels } from "../../../src/kube/api/metadata.js";
-import type { Pod } from "../../../src/kube/api/pods.js";
-import { LABEL_INSTANCE_TYPE } from "../../../src/kube/machines/allocatable.js";
-import type { Json } from "../decisions/recording.js";
-import type { Compare } from "./compare.js";
-import { type KarpenterRecording, recordedAmounts, recordedState } from "./karpenter-recording.js";
+} from "../../../src/cluster/autoscaling/rules/karpenter/types.ts";
+import { LABEL_CAPACITY_TYPE } from "../../../src/kube/api/karpenter.ts";
+import type { Labels } from "../../../src/kube/api/metadata.ts";
+import type { Pod } from "../../../src/kube/api/pods.ts";
+import { LABEL_INSTANCE_TYPE } from "../../../src/kube/machines/allocatable.ts";
+import type { Json } from "../decisions/recording.ts";
+import type { Compare } from "./compare.ts";
+import { type KarpenterRecording, recordedAmounts, recordedState } from "./karpenter-recording.ts";
 
 /** How a recording writes a budget without a limit. */
 const NO_LIMIT = 2_147_483_647;

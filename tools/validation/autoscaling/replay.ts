@@ -1,13 +1,13 @@
 /** Recognises autoscaler recordings by their content, validates them and replays them. */
-import { Differences } from "../decisions/differences.js";
-import { FORMAT_VERSION, type Json, UnreadableRecording } from "../decisions/recording.js";
-import type { ClusterRecording } from "./cluster-recording.js";
-import { replayCluster } from "./cluster-replay.js";
-import type { Compare } from "./compare.js";
-import type { HorizontalRecording } from "./horizontal-recording.js";
-import { replayHorizontal } from "./horizontal-replay.js";
-import { karpenterRecordingOf } from "./karpenter-recording.js";
-import { replayKarpenter } from "./karpenter-replay.js";
+import { Differences } from "../decisions/differences.ts";
+import { FORMAT_VERSION, type Json, UnreadableRecording } from "../decisions/recording.ts";
+import type { ClusterRecording } from "./cluster-recording.ts";
+import { replayCluster } from "./cluster-replay.ts";
+import type { Compare } from "./compare.ts";
+import type { HorizontalRecording } from "./horizontal-recording.ts";
+import { replayHorizontal } from "./horizontal-replay.ts";
+import { karpenterRecordingOf } from "./karpenter-recording.ts";
+import { replayKarpenter } from "./karpenter-replay.ts";
 
 export const AUTOSCALERS = ["HorizontalPodAutoscaler", "Cluster Autoscaler", "Karpenter"] as const;
 

@@ -1,32 +1,32 @@
 /** Loads a recorded cluster into the Cluster Autoscaler's simulation, using Seatrial's manifest reader. */
 
-import { present } from "../../../src/base/assert.js";
-import { parseQuantity } from "../../../src/base/units/quantity.js";
-import { ClusterSimulation } from "../../../src/cluster/autoscaling/rules/cluster-autoscaler/simulation.js";
+import { present } from "../../../src/base/assert.ts";
+import { parseQuantity } from "../../../src/base/units/quantity.ts";
+import { ClusterSimulation } from "../../../src/cluster/autoscaling/rules/cluster-autoscaler/simulation.ts";
 import type {
   NodeGroup,
   NodeTemplate,
   PodFacts,
   PodOwner,
-} from "../../../src/cluster/autoscaling/rules/cluster-autoscaler/types.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import type { Node } from "../../../src/kube/api/nodes.js";
-import type { KubernetesObject } from "../../../src/kube/api/objects.js";
-import type { Pod } from "../../../src/kube/api/pods.js";
-import { compileLabelSelector } from "../../../src/kube/api/selectors.js";
-import { readManifests } from "../../../src/kube/read/manifests.js";
-import { formatProblem, Problems } from "../../../src/kube/read/problems.js";
-import { SchedulerCache } from "../../../src/policies/framework/cache.js";
-import { filtersOf } from "../../../src/policies/framework/filters-of.js";
-import { compileNode } from "../../../src/policies/framework/node.js";
-import type { PodInfo, PodShape } from "../../../src/policies/framework/pod-info.js";
-import type { DisruptionBudget } from "../../../src/policies/framework/post-filter.js";
-import { ResourceTable } from "../../../src/policies/framework/resources.js";
-import { compileShape } from "../../../src/policies/framework/shape.js";
-import { defaultProfile } from "../../../src/policies/profiles.js";
-import { registryWith } from "../../../src/policies/registry.js";
-import { UnreadableRecording } from "../decisions/recording.js";
-import type { ClusterRecording, Json, RecordedGroup } from "./cluster-recording.js";
+} from "../../../src/cluster/autoscaling/rules/cluster-autoscaler/types.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import type { Node } from "../../../src/kube/api/nodes.ts";
+import type { KubernetesObject } from "../../../src/kube/api/objects.ts";
+import type { Pod } from "../../../src/kube/api/pods.ts";
+import { compileLabelSelector } from "../../../src/kube/api/selectors.ts";
+import { readManifests } from "../../../src/kube/read/manifests.ts";
+import { formatProblem, Problems } from "../../../src/kube/read/problems.ts";
+import { SchedulerCache } from "../../../src/policies/framework/cache.ts";
+import { filtersOf } from "../../../src/policies/framework/filters-of.ts";
+import { compileNode } from "../../../src/policies/framework/node.ts";
+import type { PodInfo, PodShape } from "../../../src/policies/framework/pod-info.ts";
+import type { DisruptionBudget } from "../../../src/policies/framework/post-filter.ts";
+import { ResourceTable } from "../../../src/policies/framework/resources.ts";
+import { compileShape } from "../../../src/policies/framework/shape.ts";
+import { defaultProfile } from "../../../src/policies/profiles.ts";
+import { registryWith } from "../../../src/policies/registry.ts";
+import { UnreadableRecording } from "../decisions/recording.ts";
+import type { ClusterRecording, Json, RecordedGroup } from "./cluster-recording.ts";
 
 /** Time zero of a recording: 2025-06-01T00:00:00Z. */
 const EPOCH_MS = 1_748_736_000_000;

@@ -2,14 +2,14 @@
  * Extracts the timings that are compared for `three-centres` recordings. In these, one centre (data centre)
  * of a highly available control plane is partitioned from the others and later reconnected.
  */
-import type { CentresRecording, CentresRun } from "./centres-run.js";
-import { zoneOf } from "./centres-run.js";
-import type { ControllerSettings } from "./compare.js";
-import { nodeOf } from "./fail-overs.js";
-import type { ElectionTimes } from "./flags.js";
-import type { NumericQuantity, TextQuantity } from "./quantities.js";
-import type { TimelineRow } from "./recording.js";
-import { processOf } from "./script.js";
+import type { CentresRecording, CentresRun } from "./centres-run.ts";
+import { zoneOf } from "./centres-run.ts";
+import type { ControllerSettings } from "./compare.ts";
+import { nodeOf } from "./fail-overs.ts";
+import type { ElectionTimes } from "./flags.ts";
+import type { NumericQuantity, TextQuantity } from "./quantities.ts";
+import type { TimelineRow } from "./recording.ts";
+import { processOf } from "./script.ts";
 
 const NO_EXECUTE = "unreachable:NoExecute";
 const LEADERS = ["kube-controller-manager", "kube-scheduler"] as const;

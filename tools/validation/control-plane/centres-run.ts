@@ -4,13 +4,13 @@
  * the file are milliseconds since the start of the partition.
  */
 
-import { MILLISECOND } from "../../../src/base/units/time.js";
-import { Cluster } from "../../../src/cluster/cluster.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { registryWith } from "../../../src/policies/registry.js";
-import { flagFields, schedulerFields } from "./flags.js";
-import { inferPassSchedule, type PassSchedule } from "./passes.js";
-import { compileRecorded, MACHINE, nodeObject, type Rebuilt } from "./rebuild.js";
+import { MILLISECOND } from "../../../src/base/units/time.ts";
+import { Cluster } from "../../../src/cluster/cluster.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { registryWith } from "../../../src/policies/registry.ts";
+import { flagFields, schedulerFields } from "./flags.ts";
+import { inferPassSchedule, type PassSchedule } from "./passes.ts";
+import { compileRecorded, MACHINE, nodeObject, type Rebuilt } from "./rebuild.ts";
 import {
   fakeKubeletOf,
   fieldsOf,
@@ -20,11 +20,11 @@ import {
   type TimelineRow,
   textOf,
   UnusableRecording,
-} from "./recording.js";
-import { processRows } from "./script.js";
-import { pinPasses } from "./timeline.js";
-import { everyRow } from "./watcher.js";
-import { type InitialPod, ownedWorkloads } from "./workload-objects.js";
+} from "./recording.ts";
+import { processRows } from "./script.ts";
+import { pinPasses } from "./timeline.ts";
+import { everyRow } from "./watcher.ts";
+import { type InitialPod, ownedWorkloads } from "./workload-objects.ts";
 
 /** The warm-up before the partition, during which leaders are elected and heartbeats reach a steady state. */
 const BEFORE_MS = 90_000;

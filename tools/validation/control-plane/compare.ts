@@ -6,10 +6,10 @@
  * (--node-monitor-period). The simulations take the timing of these passes and the last heartbeats of the
  * crashed nodes from the recording. Other timings are random for each seed.
  */
-import type { ElectionTimes } from "./flags.js";
-import type { Recording } from "./recording.js";
-import { EVERY_RANK, meanOf, median, ranksApart, spread } from "./samples.js";
-import type { CrashStages, Replacement, Stages } from "./stages.js";
+import type { ElectionTimes } from "./flags.ts";
+import type { Recording } from "./recording.ts";
+import { EVERY_RANK, meanOf, median, ranksApart, spread } from "./samples.ts";
+import type { CrashStages, Replacement, Stages } from "./stages.ts";
 
 /** The formatted comparison of one quantity. Values are in seconds unless stated otherwise. */
 export interface Check {

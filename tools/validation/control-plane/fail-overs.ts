@@ -3,9 +3,9 @@
  * killed. They show when a standby takes over, what it does first, and what happens to nodes that had already
  * crashed. They are used for `failover` recordings, and for zone failures that include a controller manager.
  */
-import type { ControllerSettings } from "./compare.js";
-import type { NumericQuantity, TextQuantity } from "./quantities.js";
-import type { Recording, TimelineRow } from "./recording.js";
+import type { ControllerSettings } from "./compare.ts";
+import type { NumericQuantity, TextQuantity } from "./quantities.ts";
+import type { Recording, TimelineRow } from "./recording.ts";
 
 const NO_EXECUTE = "unreachable:NoExecute";
 /**

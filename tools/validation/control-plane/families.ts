@@ -2,18 +2,18 @@
  * Chooses which values to compare for each kind of recorded experiment. A recording names its kind in its
  * `family` field.
  */
-import type { Check, ControllerSettings } from "./compare.js";
-import { failoverQuantities, taintQuantities } from "./fail-overs.js";
-import { lostWorkloadQuantities } from "./lost-workloads.js";
-import { notReadyQuantities } from "./not-ready.js";
-import { outageQuantities } from "./outages.js";
-import { inferPassSchedule, type PassSchedule } from "./passes.js";
-import { pauseQuantities } from "./pauses.js";
-import { compareQuantities, type NumericQuantity, type TextQuantity } from "./quantities.js";
-import { nodeNames, rebuild } from "./rebuild.js";
-import type { Recording, TimelineRow } from "./recording.js";
-import { rolloutQuantities } from "./roll-outs.js";
-import { simulateScript } from "./script.js";
+import type { Check, ControllerSettings } from "./compare.ts";
+import { failoverQuantities, taintQuantities } from "./fail-overs.ts";
+import { lostWorkloadQuantities } from "./lost-workloads.ts";
+import { notReadyQuantities } from "./not-ready.ts";
+import { outageQuantities } from "./outages.ts";
+import { inferPassSchedule, type PassSchedule } from "./passes.ts";
+import { pauseQuantities } from "./pauses.ts";
+import { compareQuantities, type NumericQuantity, type TextQuantity } from "./quantities.ts";
+import { nodeNames, rebuild } from "./rebuild.ts";
+import type { Recording, TimelineRow } from "./recording.ts";
+import { rolloutQuantities } from "./roll-outs.ts";
+import { simulateScript } from "./script.ts";
 
 type Reader = (
   recording: Recording,

@@ -1,6 +1,6 @@
 /** Translates the flags of recorded processes to scenario fields and leader election times. */
-import { parseDuration } from "../../../src/base/units/time.js";
-import { type Recording, UnusableRecording } from "./recording.js";
+import { parseDuration } from "../../../src/base/units/time.ts";
+import { type Recording, UnusableRecording } from "./recording.ts";
 
 type Flags = ReadonlyMap<string, string>;
 

@@ -2,10 +2,10 @@
  * Extracts the values that are compared for `work` recordings, which show what happens to the pods of each
  * workload kind on failed nodes.
  */
-import type { ControllerSettings } from "./compare.js";
-import { podsOn } from "./not-ready.js";
-import type { NumericQuantity, TextQuantity } from "./quantities.js";
-import type { Action, Recording, TimelineRow } from "./recording.js";
+import type { ControllerSettings } from "./compare.ts";
+import { podsOn } from "./not-ready.ts";
+import type { NumericQuantity, TextQuantity } from "./quantities.ts";
+import type { Action, Recording, TimelineRow } from "./recording.ts";
 
 const STEP_MS = 300;
 /**

@@ -2,10 +2,10 @@
  * Extracts the timings that are compared for `notready` recordings, in which a kubelet reports that its node
  * is not ready.
  */
-import type { ControllerSettings } from "./compare.js";
-import { nodeOf } from "./fail-overs.js";
-import type { NumericQuantity, TextQuantity } from "./quantities.js";
-import type { Recording, TimelineRow } from "./recording.js";
+import type { ControllerSettings } from "./compare.ts";
+import { nodeOf } from "./fail-overs.ts";
+import type { NumericQuantity, TextQuantity } from "./quantities.ts";
+import type { Recording, TimelineRow } from "./recording.ts";
 
 const STEP_MS = 300;
 const NO_SCHEDULE = "not-ready:NoSchedule";

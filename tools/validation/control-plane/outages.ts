@@ -2,9 +2,9 @@
  * Extracts the values that are compared for `etcd` recordings. In these, etcd, the API server, the controller
  * manager or the scheduler is temporarily stopped while all nodes stay healthy.
  */
-import type { NumericQuantity, TextQuantity } from "./quantities.js";
-import type { Action, Recording, TimelineRow } from "./recording.js";
-import { processOf } from "./script.js";
+import type { NumericQuantity, TextQuantity } from "./quantities.ts";
+import type { Action, Recording, TimelineRow } from "./recording.ts";
+import { processOf } from "./script.ts";
 
 /**
  * The tolerance for times around an outage, from the recordings' documentation. It is wide, because

@@ -3,7 +3,7 @@
  * check is called a pass. A recording does not show when the passes started, so this module infers that from
  * the times at which nodes became Ready=Unknown.
  */
-import type { Recording } from "./recording.js";
+import type { Recording } from "./recording.ts";
 
 type Timeline = Pick<Recording, "timeline" | "endMs">;
 

@@ -3,9 +3,9 @@
  * resumes after a standby has taken over, so both briefly react to pod deletions.
  */
 
-import { outageQuantities, stopsOf } from "./outages.js";
-import type { NumericQuantity, TextQuantity } from "./quantities.js";
-import type { Recording, TimelineRow } from "./recording.js";
+import { outageQuantities, stopsOf } from "./outages.ts";
+import type { NumericQuantity, TextQuantity } from "./quantities.ts";
+import type { Recording, TimelineRow } from "./recording.ts";
 
 /**
  * After a pod is deleted, pod creations and deletions within this time count as the controllers' reaction.

@@ -3,8 +3,8 @@
  * such as the delays until pods are deleted, with the tolerance that the simulations must meet. The same
  * function extracts the quantities from the recorded and the simulated timelines.
  */
-import type { Check } from "./compare.js";
-import { median, ranksApart, spread } from "./samples.js";
+import type { Check } from "./compare.ts";
+import { median, ranksApart, spread } from "./samples.ts";
 
 /**
  * How closely the simulated values must match the recorded ones. Every condition that is set must hold. Times

@@ -3,14 +3,14 @@
  * kubelets, injected failures, and the latency of the recording machine.
  */
 
-import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
-import type { FailureModel } from "../../../src/cluster/model/failures.js";
-import type { Model, PolicyModel } from "../../../src/cluster/model/model.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { flagFields, schedulerFields } from "./flags.js";
-import { IDLE_PER_NODE_MS } from "./passes.js";
-import { type Recording, UnusableRecording } from "./recording.js";
-import { initialPods, ownedWorkloads } from "./workload-objects.js";
+import { MILLISECOND, SECOND } from "../../../src/base/units/time.ts";
+import type { FailureModel } from "../../../src/cluster/model/failures.ts";
+import type { Model, PolicyModel } from "../../../src/cluster/model/model.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import { flagFields, schedulerFields } from "./flags.ts";
+import { IDLE_PER_NODE_MS } from "./passes.ts";
+import { type Recording, UnusableRecording } from "./recording.ts";
+import { initialPods, ownedWorkloads } from "./workload-objects.ts";
 
 /** The name of the in-memory scenario, which refers to no other files. */
 const FILE = "recording.yaml";

@@ -2,8 +2,8 @@
  * Extracts the values that are compared for `roll` recordings, which contain rolling updates and scaling of
  * Deployments.
  */
-import type { NumericQuantity, TextQuantity } from "./quantities.js";
-import type { Recording, TimelineRow } from "./recording.js";
+import type { NumericQuantity, TextQuantity } from "./quantities.ts";
+import type { Recording, TimelineRow } from "./recording.ts";
 
 /**
  * Pod creations and deletions within this fraction of the pods' start delay count as immediate. Later ones had

@@ -2,9 +2,9 @@
  * Compares a recording of scheduler timing with its simulations, using the tolerances in the recordings'
  * documentation.
  */
-import type { Check } from "./compare.js";
-import { median, spread } from "./samples.js";
-import { type CreatedAndBound, SCHEDULER_BURST, SCHEDULER_QPS, type SchedStages } from "./sched-stages.js";
+import type { Check } from "./compare.ts";
+import { median, spread } from "./samples.ts";
+import { type CreatedAndBound, SCHEDULER_BURST, SCHEDULER_QPS, type SchedStages } from "./sched-stages.ts";
 
 /**
  * The tolerance for the time between two consecutive events, such as a pod's creation and its binding. It

@@ -11,7 +11,7 @@ import {
   type TimelineRow,
   textOf,
   UnusableRecording,
-} from "./recording.js";
+} from "./recording.ts";
 
 /** A batch of standalone pods (without a controller) that were created together. */
 export interface Burst {

@@ -3,18 +3,18 @@
  * nodes but not their sizes, so the sizes here are chosen to give the same fits.
  */
 
-import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
-import { Cluster } from "../../../src/cluster/cluster.js";
-import type { ApiClient } from "../../../src/cluster/core.js";
-import type { PodRecord } from "../../../src/cluster/store/records.js";
-import type { ApiWrite } from "../../../src/cluster/store/writes.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { registryWith } from "../../../src/policies/registry.js";
-import { flagFields } from "./flags.js";
-import { compileRecorded, MACHINE, nodeNames, nodeObject, type Rebuilt } from "./rebuild.js";
-import { type TimelineRow, UnusableRecording } from "./recording.js";
-import { type JoiningNode, type SchedRecording, waitingFor } from "./sched-recording.js";
-import { watchRows } from "./watcher.js";
+import { MILLISECOND, SECOND } from "../../../src/base/units/time.ts";
+import { Cluster } from "../../../src/cluster/cluster.ts";
+import type { ApiClient } from "../../../src/cluster/core.ts";
+import type { PodRecord } from "../../../src/cluster/store/records.ts";
+import type { ApiWrite } from "../../../src/cluster/store/writes.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { registryWith } from "../../../src/policies/registry.ts";
+import { flagFields } from "./flags.ts";
+import { compileRecorded, MACHINE, nodeNames, nodeObject, type Rebuilt } from "./rebuild.ts";
+import { type TimelineRow, UnusableRecording } from "./recording.ts";
+import { type JoiningNode, type SchedRecording, waitingFor } from "./sched-recording.ts";
+import { watchRows } from "./watcher.ts";
 
 const ZONE_CPU = 8;
 /** The CPU request of a "big" pod, which exceeds the `ZONE_CPU` cores of each initial node. */

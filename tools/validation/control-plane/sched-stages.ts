@@ -1,7 +1,7 @@
 /** Extracts the same scheduler timings from a recording and from a simulated run. */
-import type { TimelineRow } from "./recording.js";
-import { type JoiningNode, type SchedRecording, waitingFor } from "./sched-recording.js";
-import type { SchedRun } from "./sched-run.js";
+import type { TimelineRow } from "./recording.ts";
+import { type JoiningNode, type SchedRecording, waitingFor } from "./sched-recording.ts";
+import type { SchedRun } from "./sched-run.ts";
 
 /** The default rate limit of the scheduler's API client (clientConnection). */
 export const SCHEDULER_QPS = 50;

@@ -4,15 +4,15 @@
  * recorded cluster already contains them as scheduled failures.
  */
 
-import { MILLISECOND } from "../../../src/base/units/time.js";
-import { Cluster } from "../../../src/cluster/cluster.js";
-import type { ApiClient } from "../../../src/cluster/core.js";
-import type { LeaderElection } from "../../../src/cluster/leader-election/leader-election.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { TAINT_OUT_OF_SERVICE } from "../../../src/kube/api/well-known.js";
-import { registryWith } from "../../../src/policies/registry.js";
-import type { PassSchedule } from "./passes.js";
-import { horizonUs, type Rebuilt } from "./rebuild.js";
+import { MILLISECOND } from "../../../src/base/units/time.ts";
+import { Cluster } from "../../../src/cluster/cluster.ts";
+import type { ApiClient } from "../../../src/cluster/core.ts";
+import type { LeaderElection } from "../../../src/cluster/leader-election/leader-election.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { TAINT_OUT_OF_SERVICE } from "../../../src/kube/api/well-known.ts";
+import { registryWith } from "../../../src/policies/registry.ts";
+import type { PassSchedule } from "./passes.ts";
+import { horizonUs, type Rebuilt } from "./rebuild.ts";
 import {
   type Action,
   fieldsOf,
@@ -20,9 +20,9 @@ import {
   type Recording,
   type TimelineRow,
   UnusableRecording,
-} from "./recording.js";
-import { pinHeartbeats, pinPasses } from "./timeline.js";
-import { everyRow } from "./watcher.js";
+} from "./recording.ts";
+import { pinHeartbeats, pinPasses } from "./timeline.ts";
+import { everyRow } from "./watcher.ts";
 
 /** The delay on the recording machine from sending a request until the watching client sees the change. */
 const OBSERVATION_DELAY_MS = 20;

@@ -2,7 +2,7 @@
  * Extracts from a recorded or simulated timeline when each consequence of a node crash occurred, such as
  * taints, pod deletions and replacements.
  */
-import type { Crash, Recording, TimelineRow } from "./recording.js";
+import type { Crash, Recording, TimelineRow } from "./recording.ts";
 
 /**
  * When a pod on a crashed node became NotReady, left the endpoints and began terminating, in milliseconds. A

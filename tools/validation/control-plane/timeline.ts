@@ -1,13 +1,13 @@
 /** Simulates a recording of node crashes and logs the run as the recording's watching client would. */
 
-import { MILLISECOND } from "../../../src/base/units/time.js";
-import { Cluster } from "../../../src/cluster/cluster.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { registryWith } from "../../../src/policies/registry.js";
-import { alignedStartMs, type PassSchedule } from "./passes.js";
-import { horizonUs, type Rebuilt } from "./rebuild.js";
-import type { Recording, TimelineRow } from "./recording.js";
-import { watchRows } from "./watcher.js";
+import { MILLISECOND } from "../../../src/base/units/time.ts";
+import { Cluster } from "../../../src/cluster/cluster.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { registryWith } from "../../../src/policies/registry.ts";
+import { alignedStartMs, type PassSchedule } from "./passes.ts";
+import { horizonUs, type Rebuilt } from "./rebuild.ts";
+import type { Recording, TimelineRow } from "./recording.ts";
+import { watchRows } from "./watcher.ts";
 
 /**
  * The uncertainty of the inferred start times of the controller's node health checks. Each simulation shifts

@@ -1,11 +1,11 @@
 /** Watches a simulated cluster and logs its API changes in the timeline format of the recordings. */
 
-import { MILLISECOND } from "../../../src/base/units/time.js";
-import type { Cluster } from "../../../src/cluster/cluster.js";
-import type { PodRecord } from "../../../src/cluster/store/records.js";
-import type { ApiChange } from "../../../src/cluster/store/writes.js";
-import { NODE_TAINT_PREFIX } from "../../../src/kube/api/well-known.js";
-import type { TimelineRow } from "./recording.js";
+import { MILLISECOND } from "../../../src/base/units/time.ts";
+import type { Cluster } from "../../../src/cluster/cluster.ts";
+import type { PodRecord } from "../../../src/cluster/store/records.ts";
+import type { ApiChange } from "../../../src/cluster/store/writes.ts";
+import { NODE_TAINT_PREFIX } from "../../../src/kube/api/well-known.ts";
+import type { TimelineRow } from "./recording.ts";
 
 /**
  * Returns a timeline that logs each API change at the time it is stored, without watch latency or outages.

@@ -3,8 +3,8 @@
  * do not state an owner's kind, so it is inferred. `web` is a Deployment. Any other owner is a StatefulSet if
  * its pods' names end in ordinals, a Job if its name starts with "job", and otherwise a DaemonSet.
  */
-import { NODE_TAINT_PREFIX } from "../../../src/kube/api/well-known.js";
-import type { TimelineRow } from "./recording.js";
+import { NODE_TAINT_PREFIX } from "../../../src/kube/api/well-known.ts";
+import type { TimelineRow } from "./recording.ts";
 
 /** A pod that was running before the first injected action. */
 export interface InitialPod {

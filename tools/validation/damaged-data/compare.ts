@@ -1,9 +1,9 @@
 /** Simulates the setup of a recorded trial, and compares the copy that it restores with the best one in the recording. */
-import { present } from "../../../src/base/assert.js";
-import type { CopySource } from "../../../src/base/metrics/damage-facts.js";
-import { runModel } from "../../../src/cluster/simulate.js";
-import { compileScenario } from "../recorded-scenarios.js";
-import type { DamageSetup, DamageTrial, RecordedCopy } from "./recording.js";
+import { present } from "../../../src/base/assert.ts";
+import type { CopySource } from "../../../src/base/metrics/damage-facts.ts";
+import { runModel } from "../../../src/cluster/simulate.ts";
+import { compileScenario } from "../recorded-scenarios.ts";
+import type { DamageSetup, DamageTrial, RecordedCopy } from "./recording.ts";
 
 const STORE = "statefulset/default/db";
 const NOTICE_SECONDS = 60;

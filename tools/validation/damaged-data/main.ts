@@ -1,8 +1,8 @@
 /** Records the trials of damaged data again, and replaces the committed recording. */
 import { writeFileSync } from "node:fs";
-import { postgresqlPrograms } from "./postgresql.js";
-import { recordDamage } from "./record.js";
-import { RECORDING_FILE } from "./recording.js";
+import { postgresqlPrograms } from "./postgresql.ts";
+import { recordDamage } from "./record.ts";
+import { RECORDING_FILE } from "./recording.ts";
 
 const programs = postgresqlPrograms();
 if (programs === undefined) throw new Error("PostgreSQL is missing; run apt-get install postgresql");

@@ -8,8 +8,8 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { PostgresqlFolder, type PostgresqlServer } from "./postgresql.js";
-import type { DamageRecording, DamageSetup, DamageTrial, RecordedCopy } from "./recording.js";
+import { PostgresqlFolder, type PostgresqlServer } from "./postgresql.ts";
+import type { DamageRecording, DamageSetup, DamageTrial, RecordedCopy } from "./recording.ts";
 
 const WRITES_PER_SECOND = 20;
 /** Nothing here loses power, and a busy disk would make the writes unsteady. */

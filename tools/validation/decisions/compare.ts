@@ -1,16 +1,16 @@
 /** Compares one recorded scheduling step with the simulator's result for the same state. */
 import { createHash } from "node:crypto";
-import type { SchedulerCache } from "../../../src/policies/framework/cache.js";
-import type { Decision, Rejection } from "../../../src/policies/framework/decision.js";
-import type { FilterDiagnosis, NodeDiagnosis } from "../../../src/policies/framework/diagnosis.js";
-import type { PodInfo } from "../../../src/policies/framework/pod-info.js";
+import type { SchedulerCache } from "../../../src/policies/framework/cache.ts";
+import type { Decision, Rejection } from "../../../src/policies/framework/decision.ts";
+import type { FilterDiagnosis, NodeDiagnosis } from "../../../src/policies/framework/diagnosis.ts";
+import type { PodInfo } from "../../../src/policies/framework/pod-info.ts";
 import {
   type DryRun,
   leastHarmful,
   type PreemptionCandidate,
-} from "../../../src/policies/kubernetes/default-preemption.js";
-import type { Differences } from "./differences.js";
-import type { RecordedNode, RecordedPreemption, RecordedRejection, RecordedStep } from "./recording.js";
+} from "../../../src/policies/kubernetes/default-preemption.ts";
+import type { Differences } from "./differences.ts";
+import type { RecordedNode, RecordedPreemption, RecordedRejection, RecordedStep } from "./recording.ts";
 
 /** Compares the feasible nodes, the rejections of the other nodes, the scores and the best nodes. */
 export function compareDiagnosis(

@@ -1,13 +1,13 @@
 /**
  * A wrapper for the DefaultPreemption plugin that reports all the candidate nodes of each preemption attempt.
  */
-import { present } from "../../../src/base/assert.js";
-import type { PluginFactory } from "../../../src/policies/framework/plugin.js";
+import { present } from "../../../src/base/assert.ts";
+import type { PluginFactory } from "../../../src/policies/framework/plugin.ts";
 import {
   type DryRun,
   defaultPreemption,
   dryRun,
-} from "../../../src/policies/kubernetes/default-preemption.js";
+} from "../../../src/policies/kubernetes/default-preemption.ts";
 
 /**
  * DefaultPreemption arguments that make it evaluate all nodes. Otherwise kube-scheduler stops after a sample

@@ -1,19 +1,19 @@
 /** Loads a recording's objects into a scheduler cache, using Seatrial's manifest reader. */
 
-import type { PodDisruptionBudget } from "../../../src/kube/api/disruptions.js";
-import type { LabelSelector } from "../../../src/kube/api/metadata.js";
-import type { Pod } from "../../../src/kube/api/pods.js";
-import { allOf, compileLabelSelector, compileMatchLabels } from "../../../src/kube/api/selectors.js";
-import type { Service } from "../../../src/kube/api/services.js";
-import { readManifests } from "../../../src/kube/read/manifests.js";
-import { formatProblem, Problems } from "../../../src/kube/read/problems.js";
-import { SchedulerCache } from "../../../src/policies/framework/cache.js";
-import { compileNode } from "../../../src/policies/framework/node.js";
-import type { LabelPredicate, PodInfo } from "../../../src/policies/framework/pod-info.js";
-import type { DisruptionBudget } from "../../../src/policies/framework/post-filter.js";
-import { ResourceTable } from "../../../src/policies/framework/resources.js";
-import { compileShape } from "../../../src/policies/framework/shape.js";
-import { type Json, type Recording, UnreadableRecording } from "./recording.js";
+import type { PodDisruptionBudget } from "../../../src/kube/api/disruptions.ts";
+import type { LabelSelector } from "../../../src/kube/api/metadata.ts";
+import type { Pod } from "../../../src/kube/api/pods.ts";
+import { allOf, compileLabelSelector, compileMatchLabels } from "../../../src/kube/api/selectors.ts";
+import type { Service } from "../../../src/kube/api/services.ts";
+import { readManifests } from "../../../src/kube/read/manifests.ts";
+import { formatProblem, Problems } from "../../../src/kube/read/problems.ts";
+import { SchedulerCache } from "../../../src/policies/framework/cache.ts";
+import { compileNode } from "../../../src/policies/framework/node.ts";
+import type { LabelPredicate, PodInfo } from "../../../src/policies/framework/pod-info.ts";
+import type { DisruptionBudget } from "../../../src/policies/framework/post-filter.ts";
+import { ResourceTable } from "../../../src/policies/framework/resources.ts";
+import { compileShape } from "../../../src/policies/framework/shape.ts";
+import { type Json, type Recording, UnreadableRecording } from "./recording.ts";
 
 export class RecordedCluster {
   readonly resources = new ResourceTable();

@@ -4,12 +4,12 @@
  * and decision. The "own choices" replay continues from the simulator's own decisions, which must match the
  * recorded ones to the end.
  */
-import type { Decision } from "../../../src/policies/framework/decision.js";
-import type { PodInfo } from "../../../src/policies/framework/pod-info.js";
-import { compareDecision, compareDiagnosis, compareDryRun, keyOf } from "./compare.js";
-import { Differences } from "./differences.js";
-import { type RecordedStep, type Recording, UnreadableRecording } from "./recording.js";
-import { LAST_ATTEMPT, RecordedScheduler } from "./scheduler.js";
+import type { Decision } from "../../../src/policies/framework/decision.ts";
+import type { PodInfo } from "../../../src/policies/framework/pod-info.ts";
+import { compareDecision, compareDiagnosis, compareDryRun, keyOf } from "./compare.ts";
+import { Differences } from "./differences.ts";
+import { type RecordedStep, type Recording, UnreadableRecording } from "./recording.ts";
+import { LAST_ATTEMPT, RecordedScheduler } from "./scheduler.ts";
 
 /** Compares each step and then applies the recorded decision, whatever the simulator decided. */
 export function replayStepwise(recording: Recording, referenceScan = false): Differences {

@@ -1,17 +1,17 @@
 /** Sets up the simulated scheduler with a recording's objects, configuration and tie-breaking rule. */
-import { RandomStreams } from "../../../src/engine/random.js";
-import { formatProblem, Problems } from "../../../src/kube/read/problems.js";
-import { SchedulingFramework } from "../../../src/policies/framework/framework.js";
-import { Nominator } from "../../../src/policies/framework/nominator.js";
-import type { PodInfo } from "../../../src/policies/framework/pod-info.js";
-import type { ProfileSpec } from "../../../src/policies/framework/profile-spec.js";
-import { type DryRun, defaultPreemption } from "../../../src/policies/kubernetes/default-preemption.js";
-import { dynamicResources } from "../../../src/policies/kubernetes/dynamic-resources.js";
-import { registryWith } from "../../../src/policies/registry.js";
-import { readSchedulerConfiguration } from "../../../src/scenario/scheduler-configuration.js";
-import { ALL_CANDIDATES, watchedPreemption } from "./dry-runs.js";
-import { RecordedCluster } from "./recorded-cluster.js";
-import { type Recording, UnreadableRecording } from "./recording.js";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { formatProblem, Problems } from "../../../src/kube/read/problems.ts";
+import { SchedulingFramework } from "../../../src/policies/framework/framework.ts";
+import { Nominator } from "../../../src/policies/framework/nominator.ts";
+import type { PodInfo } from "../../../src/policies/framework/pod-info.ts";
+import type { ProfileSpec } from "../../../src/policies/framework/profile-spec.ts";
+import { type DryRun, defaultPreemption } from "../../../src/policies/kubernetes/default-preemption.ts";
+import { dynamicResources } from "../../../src/policies/kubernetes/dynamic-resources.ts";
+import { registryWith } from "../../../src/policies/registry.ts";
+import { readSchedulerConfiguration } from "../../../src/scenario/scheduler-configuration.ts";
+import { ALL_CANDIDATES, watchedPreemption } from "./dry-runs.ts";
+import { RecordedCluster } from "./recorded-cluster.ts";
+import { type Recording, UnreadableRecording } from "./recording.ts";
 
 /** 2025-06-01T00:00:00Z in seconds, the base of the start times that the replay assigns. */
 const START_SECONDS = 1_748_736_000;

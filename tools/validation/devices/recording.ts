@@ -1,7 +1,7 @@
 /** The format of recorded device allocations: one small cluster, and pods that were created and removed one at a time. */
-import type { KubernetesVersion } from "../../../src/kube/api/version.js";
-import { isObject, type Json, UnreadableRecording } from "../decisions/recording.js";
-import { recordedVersion } from "../running-scheduler/recording.js";
+import type { KubernetesVersion } from "../../../src/kube/api/version.ts";
+import { isObject, type Json, UnreadableRecording } from "../decisions/recording.ts";
+import { recordedVersion } from "../running-scheduler/recording.ts";
 
 export interface DeviceRecording {
   readonly kubernetesVersion: KubernetesVersion;

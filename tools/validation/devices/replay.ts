@@ -6,23 +6,23 @@
  * for some order.
  */
 
-import { present } from "../../../src/base/assert.js";
-import type { ResourceClaim } from "../../../src/kube/api/devices.js";
-import type { KubernetesObject } from "../../../src/kube/api/objects.js";
-import type { Pod } from "../../../src/kube/api/pods.js";
-import { PlacementCluster, podKey } from "../../../src/placement/cluster.js";
-import { allocate } from "../../../src/policies/devices/allocator.js";
-import type { Pool } from "../../../src/policies/devices/pools.js";
-import type { DryRun } from "../../../src/policies/kubernetes/default-preemption.js";
-import { defaultProfile } from "../../../src/policies/profiles.js";
-import { registryWith } from "../../../src/policies/registry.js";
-import { Explainer, type Explanation } from "../../../src/snapshot/explain.js";
-import { Differences } from "../decisions/differences.js";
-import { watchedPreemption } from "../decisions/dry-runs.js";
-import type { Json } from "../decisions/recording.js";
-import { comparePreemption, compareScores, objectsOf } from "../running-scheduler/replay.js";
-import { withoutTaintNames } from "../running-scheduler/wording.js";
-import type { DeviceRecording, RecordedAttempt, RecordedClaims, RecordedRemoval } from "./recording.js";
+import { present } from "../../../src/base/assert.ts";
+import type { ResourceClaim } from "../../../src/kube/api/devices.ts";
+import type { KubernetesObject } from "../../../src/kube/api/objects.ts";
+import type { Pod } from "../../../src/kube/api/pods.ts";
+import { PlacementCluster, podKey } from "../../../src/placement/cluster.ts";
+import { allocate } from "../../../src/policies/devices/allocator.ts";
+import type { Pool } from "../../../src/policies/devices/pools.ts";
+import type { DryRun } from "../../../src/policies/kubernetes/default-preemption.ts";
+import { defaultProfile } from "../../../src/policies/profiles.ts";
+import { registryWith } from "../../../src/policies/registry.ts";
+import { Explainer, type Explanation } from "../../../src/snapshot/explain.ts";
+import { Differences } from "../decisions/differences.ts";
+import { watchedPreemption } from "../decisions/dry-runs.ts";
+import type { Json } from "../decisions/recording.ts";
+import { comparePreemption, compareScores, objectsOf } from "../running-scheduler/replay.ts";
+import { withoutTaintNames } from "../running-scheduler/wording.ts";
+import type { DeviceRecording, RecordedAttempt, RecordedClaims, RecordedRemoval } from "./recording.ts";
 
 type RecordedAllocation = NonNullable<ResourceClaim["allocation"]>;
 

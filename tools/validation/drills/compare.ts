@@ -1,6 +1,6 @@
 /** Compares a simulated run with its drill, by the tolerances in tools/recordings/drills/README.md. */
-import type { Prediction } from "./predict.js";
-import type { Drill } from "./recording.js";
+import type { Prediction } from "./predict.ts";
+import type { Drill } from "./recording.ts";
 
 const TOLERANCE_FRACTION = 0.25;
 const TOLERANCE_SECONDS = 3;

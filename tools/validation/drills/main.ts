@@ -3,12 +3,12 @@
  *
  * The exit code is 0 if at least 95 % of the drills agree. Otherwise it is 1, or 2 for invalid arguments or files.
  */
-import { EXIT } from "../../../src/app/cli/exit.js";
-import { tableLines } from "../../../src/base/text-table.js";
-import { compareEach } from "../recorded-scenarios.js";
-import { type Comparison, compare, passes } from "./compare.js";
-import { predict } from "./predict.js";
-import { readDrill } from "./recording.js";
+import { EXIT } from "../../../src/app/cli/exit.ts";
+import { tableLines } from "../../../src/base/text-table.ts";
+import { compareEach } from "../recorded-scenarios.ts";
+import { type Comparison, compare, passes } from "./compare.ts";
+import { predict } from "./predict.ts";
+import { readDrill } from "./recording.ts";
 
 const RECORDINGS = "tools/recordings/drills";
 

@@ -1,12 +1,12 @@
 /** Simulates the first replication of a drill's Scenario or EtcdStudy, which is the one of `seatrial run`. */
-import type { MetricValue } from "../../../src/base/metrics/replication.js";
-import { runModel } from "../../../src/cluster/simulate.js";
-import { runEtcdVariant } from "../../../src/etcd/standalone/run.js";
-import { kindOfFile } from "../../../src/experiments/input/file-kind.js";
-import { formatProblem } from "../../../src/kube/read/problems.js";
-import { loadEtcdStudy } from "../../../src/scenario/etcd-study/etcd-study.js";
-import { UnusableFile } from "../etcd/fields.js";
-import { compileScenario, SCENARIO_PATH, sourceOf } from "../recorded-scenarios.js";
+import type { MetricValue } from "../../../src/base/metrics/replication.ts";
+import { runModel } from "../../../src/cluster/simulate.ts";
+import { runEtcdVariant } from "../../../src/etcd/standalone/run.ts";
+import { kindOfFile } from "../../../src/experiments/input/file-kind.ts";
+import { formatProblem } from "../../../src/kube/read/problems.ts";
+import { loadEtcdStudy } from "../../../src/scenario/etcd-study/etcd-study.ts";
+import { UnusableFile } from "../etcd/fields.ts";
+import { compileScenario, SCENARIO_PATH, sourceOf } from "../recorded-scenarios.ts";
 
 /** A value that the run does not report is NaN, which agrees with no recorded value. */
 export interface Prediction {

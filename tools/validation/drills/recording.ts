@@ -1,6 +1,6 @@
 /** Reads a drill of tools/recordings/drills. */
 import { z } from "zod";
-import { parseRecording } from "../recorded-scenarios.js";
+import { parseRecording } from "../recorded-scenarios.ts";
 
 const drill = z.object({
   drill: z.string(),

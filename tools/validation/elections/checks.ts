@@ -3,12 +3,12 @@
  * with the published values.
  */
 
-import { MILLISECOND } from "../../../src/base/units/time.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { incompleteBeta } from "../../../src/engine/special-functions.js";
-import { simulateElection } from "./election.js";
-import { type PublishedRow, type PublishedSplit, splitSetting } from "./published.js";
-import { splitVoteProbability } from "./split-vote.js";
+import { MILLISECOND } from "../../../src/base/units/time.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { incompleteBeta } from "../../../src/engine/special-functions.ts";
+import { simulateElection } from "./election.ts";
+import { type PublishedRow, type PublishedSplit, splitSetting } from "./published.ts";
+import { splitVoteProbability } from "./split-vote.ts";
 
 /** The allowed relative deviation of the mean election time and of its upper quantile (`tail`). */
 export interface Tolerance {

@@ -8,15 +8,15 @@
  * therefore runs the timers itself and never ticks the nodes. It resets a timer in those three cases, and
  * calls {@link RaftNode.campaign} when the timer fires.
  */
-import { assert, present } from "../../../src/base/assert.js";
-import type { Micros } from "../../../src/base/units/time.js";
-import type { RandomStreams } from "../../../src/engine/random.js";
-import { Simulation } from "../../../src/engine/simulation.js";
-import { SlotTable } from "../../../src/engine/slots.js";
-import { type Effects, ETCD_RAFT_DEFAULTS, type RaftConfig } from "../../../src/raft/host.js";
-import type { Message } from "../../../src/raft/messages.js";
-import { RaftNode } from "../../../src/raft/node.js";
-import { type Entry, type MemberId, NONE, type Role } from "../../../src/raft/state.js";
+import { assert, present } from "../../../src/base/assert.ts";
+import type { Micros } from "../../../src/base/units/time.ts";
+import type { RandomStreams } from "../../../src/engine/random.ts";
+import { Simulation } from "../../../src/engine/simulation.ts";
+import { SlotTable } from "../../../src/engine/slots.ts";
+import { type Effects, ETCD_RAFT_DEFAULTS, type RaftConfig } from "../../../src/raft/host.ts";
+import type { Message } from "../../../src/raft/messages.ts";
+import { RaftNode } from "../../../src/raft/node.ts";
+import { type Entry, type MemberId, NONE, type Role } from "../../../src/raft/state.ts";
 
 /** An inclusive range that is sampled uniformly. */
 export interface Span {

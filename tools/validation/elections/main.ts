@@ -8,11 +8,11 @@
 
 import { realpathSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { EXIT } from "../../../src/app/cli/exit.js";
-import { listLines } from "../../../src/base/text-table.js";
-import { MILLISECOND } from "../../../src/base/units/time.js";
-import { checkRow, checkSplit, type RowResult, type SplitResult, type StatisticCheck } from "./checks.js";
-import { BROADCAST_US, FIGURE_16, type PublishedRow, SPLIT_VOTES, WAN } from "./published.js";
+import { EXIT } from "../../../src/app/cli/exit.ts";
+import { listLines } from "../../../src/base/text-table.ts";
+import { MILLISECOND } from "../../../src/base/units/time.ts";
+import { checkRow, checkSplit, type RowResult, type SplitResult, type StatisticCheck } from "./checks.ts";
+import { BROADCAST_US, FIGURE_16, type PublishedRow, SPLIT_VOTES, WAN } from "./published.ts";
 
 const TRIALS = 10_000;
 /**

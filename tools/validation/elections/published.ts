@@ -3,9 +3,9 @@
  * version, §9.3), and the simulated WAN and split-vote rates of Ongaro's dissertation (chapter 9). The
  * quantiles were extracted from the vector graphics in the dissertation's source.
  */
-import { MILLISECOND, type Micros, SECOND } from "../../../src/base/units/time.js";
-import type { ElectionSetting, Span } from "./election.js";
-import type { SplitVoteCase } from "./split-vote.js";
+import { MILLISECOND, type Micros, SECOND } from "../../../src/base/units/time.ts";
+import type { ElectionSetting, Span } from "./election.ts";
+import type { SplitVoteCase } from "./split-vote.ts";
 
 /**
  * One published distribution of election times, with the settings that produced it. Times are in

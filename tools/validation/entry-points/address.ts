@@ -2,10 +2,10 @@
  * Simulates what clients observe when a shared IP address, such as a keepalived virtual IP or an address
  * announced by BGP, moves between hosts.
  */
-import { type EntryPoint, type RandomSource, type Reply, simulateClients, stallsOf } from "./client.js";
-import type { EntryPointModel } from "./model.js";
-import type { EntryPointCase } from "./recording.js";
-import type { Stalls } from "./stalls.js";
+import { type EntryPoint, type RandomSource, type Reply, simulateClients, stallsOf } from "./client.ts";
+import type { EntryPointModel } from "./model.ts";
+import type { EntryPointCase } from "./recording.ts";
+import type { Stalls } from "./stalls.ts";
 
 /** Where packets to the address are delivered during one trial. */
 export interface AddressRouting {

@@ -3,10 +3,10 @@
  * balancer.
  */
 
-import type { RandomSource } from "./client.js";
-import { NotModelled } from "./model.js";
-import type { EntryPointCase } from "./recording.js";
-import type { Condition, ConditionChange } from "./rules/backend.js";
+import type { RandomSource } from "./client.ts";
+import { NotModelled } from "./model.ts";
+import type { EntryPointCase } from "./recording.ts";
+import type { Condition, ConditionChange } from "./rules/backend.ts";
 
 const CONDITION_OF: Readonly<Record<string, Condition>> = {
   kill: "killed",

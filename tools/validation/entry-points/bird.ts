@@ -8,13 +8,13 @@ import {
   type RouterActivity,
   reconnectMs,
   routeWithdrawalMs,
-} from "../../../src/cluster/entry-points/rules/bgp.js";
-import { type AddressRouting, addressModel } from "./address.js";
-import { lateDeathMs } from "./backends.js";
-import type { RandomSource } from "./client.js";
-import { type EntryPointModel, NotModelled } from "./model.js";
-import type { EntryPointCase } from "./recording.js";
-import { nextHop } from "./rules/ecmp.js";
+} from "../../../src/cluster/entry-points/rules/bgp.ts";
+import { type AddressRouting, addressModel } from "./address.ts";
+import { lateDeathMs } from "./backends.ts";
+import type { RandomSource } from "./client.ts";
+import { type EntryPointModel, NotModelled } from "./model.ts";
+import type { EntryPointCase } from "./recording.ts";
+import { nextHop } from "./rules/ecmp.ts";
 
 /**
  * A killed or stopped routing process closes its TCP session, and the route is withdrawn within this time.

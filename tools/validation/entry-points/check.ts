@@ -2,20 +2,20 @@
  * Compares one recorded failure of a load balancer, router or DNS resolver with two models: the simulator, and the
  * request-by-request reference model in this folder.
  */
-import { RandomStreams } from "../../../src/engine/random.js";
-import { birdModel } from "./bird.js";
-import type { RandomSource } from "./client.js";
-import { dnatModel } from "./dnat.js";
-import { dnsModel } from "./dns.js";
-import { checkOutages, type EntryPointCheck, evaluateTrials } from "./evaluate.js";
-import { checkFlows } from "./flows.js";
-import { haproxyModel } from "./haproxy.js";
-import { keepalivedModel } from "./keepalived.js";
-import { type EntryPointModel, NotModelled } from "./model.js";
-import { nginxModel } from "./nginx.js";
-import type { EntryPointCase } from "./recording.js";
-import { simulateOutages } from "./simulator.js";
-import { testbedsOf } from "./testbeds.js";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { birdModel } from "./bird.ts";
+import type { RandomSource } from "./client.ts";
+import { dnatModel } from "./dnat.ts";
+import { dnsModel } from "./dns.ts";
+import { checkOutages, type EntryPointCheck, evaluateTrials } from "./evaluate.ts";
+import { checkFlows } from "./flows.ts";
+import { haproxyModel } from "./haproxy.ts";
+import { keepalivedModel } from "./keepalived.ts";
+import { type EntryPointModel, NotModelled } from "./model.ts";
+import { nginxModel } from "./nginx.ts";
+import type { EntryPointCase } from "./recording.ts";
+import { simulateOutages } from "./simulator.ts";
+import { testbedsOf } from "./testbeds.ts";
 
 /** The names of the simulator's checks begin with this word. */
 export const SIMULATOR = "simulator";

@@ -4,7 +4,7 @@
  * request. The client called `kept` has a pool of ten connections and reuses the one that has been idle
  * longest. Both connect to the same load balancer or address.
  */
-import { Stalls } from "./stalls.js";
+import { Stalls } from "./stalls.ts";
 
 /** Returns a uniform random number in [0, 1). */
 export type RandomSource = () => number;

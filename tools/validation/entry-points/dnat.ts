@@ -1,12 +1,12 @@
 /** Models a Service whose endpoints are selected by the kernel's DNAT rules. */
 
-import { backendTimelines } from "./backends.js";
-import { type EntryPoint, type RandomSource, type Reply, simulateClients } from "./client.js";
-import type { EntryPointModel } from "./model.js";
-import type { EntryPointCase } from "./recording.js";
-import { answerOf, type ConditionChange, conditionAt, idleClosedMs } from "./rules/backend.js";
-import { pickEndpoint, staleConntrackProbability } from "./rules/dnat.js";
-import { fullAllowance, maySendIcmp } from "./rules/refusals.js";
+import { backendTimelines } from "./backends.ts";
+import { type EntryPoint, type RandomSource, type Reply, simulateClients } from "./client.ts";
+import type { EntryPointModel } from "./model.ts";
+import type { EntryPointCase } from "./recording.ts";
+import { answerOf, type ConditionChange, conditionAt, idleClosedMs } from "./rules/backend.ts";
+import { pickEndpoint, staleConntrackProbability } from "./rules/dnat.ts";
+import { fullAllowance, maySendIcmp } from "./rules/refusals.ts";
 
 const CONNECT_TIMEOUT_MS = 1000;
 

@@ -1,10 +1,10 @@
 /** Models what a client observes when a DNS record changes or a resolver fails. */
 
-import { type EntryPoint, type RandomSource, type Reply, simulateClients } from "./client.js";
-import { type EntryPointModel, NotModelled } from "./model.js";
-import type { EntryPointCase } from "./recording.js";
-import { lookUp, type ResolverState, readResolvConf, recordCachedMs } from "./rules/dns.js";
-import { fullAllowance, maySendIcmp } from "./rules/refusals.js";
+import { type EntryPoint, type RandomSource, type Reply, simulateClients } from "./client.ts";
+import { type EntryPointModel, NotModelled } from "./model.ts";
+import type { EntryPointCase } from "./recording.ts";
+import { lookUp, type ResolverState, readResolvConf, recordCachedMs } from "./rules/dns.ts";
+import { fullAllowance, maySendIcmp } from "./rules/refusals.ts";
 
 export function dnsModel(recorded: EntryPointCase): EntryPointModel {
   const client = {

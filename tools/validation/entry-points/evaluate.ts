@@ -6,10 +6,10 @@
  * Kolmogorov-Smirnov test also shows that the recorded trials are not a sample of the simulated ones.
  */
 import { bisectLeft, bisectRight } from "d3-array";
-import { quantileSorted } from "../../../src/base/metrics/quantiles.js";
-import type { ClientResult, RandomSource } from "./client.js";
-import type { EntryPointModel, SimulatedTrial } from "./model.js";
-import type { RecordedClientResult, RecordedTrial } from "./recording.js";
+import { quantileSorted } from "../../../src/base/metrics/quantiles.ts";
+import type { ClientResult, RandomSource } from "./client.ts";
+import type { EntryPointModel, SimulatedTrial } from "./model.ts";
+import type { RecordedClientResult, RecordedTrial } from "./recording.ts";
 
 /**
  * A kind of failure is ignored if it occurs fewer times than this in a trial, because it may only have hit

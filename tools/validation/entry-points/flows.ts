@@ -3,10 +3,10 @@
  * hops. This module compares the recorded and simulated fraction of such connections.
  */
 
-import type { RandomSource } from "./client.js";
-import type { EntryPointCheck } from "./evaluate.js";
-import type { EntryPointCase } from "./recording.js";
-import { fillBuckets, nextHop, rebalance } from "./rules/ecmp.js";
+import type { RandomSource } from "./client.ts";
+import type { EntryPointCheck } from "./evaluate.ts";
+import type { EntryPointCase } from "./recording.ts";
+import { fillBuckets, nextHop, rebalance } from "./rules/ecmp.ts";
 
 /**
  * The allowed difference between the recorded and simulated fraction of broken connections. The fraction

@@ -1,11 +1,11 @@
 /** Models HAProxy in front of the backend servers, in TCP and HTTP mode. */
 
-import { backendTimelines } from "./backends.js";
-import { type EntryPoint, type RandomSource, type Reply, simulateClients } from "./client.js";
-import { durationMs, wordAfter } from "./config.js";
-import { type EntryPointModel, NotModelled } from "./model.js";
-import type { EntryPointCase } from "./recording.js";
-import { answerOf, type ConditionChange, idleClosedMs, pickWeightedRoundRobin } from "./rules/backend.js";
+import { backendTimelines } from "./backends.ts";
+import { type EntryPoint, type RandomSource, type Reply, simulateClients } from "./client.ts";
+import { durationMs, wordAfter } from "./config.ts";
+import { type EntryPointModel, NotModelled } from "./model.ts";
+import type { EntryPointCase } from "./recording.ts";
+import { answerOf, type ConditionChange, idleClosedMs, pickWeightedRoundRobin } from "./rules/backend.ts";
 import {
   HAPROXY_DEFAULTS,
   type HaproxyEnvironment,
@@ -15,7 +15,7 @@ import {
   markUpAfterMs,
   serveByHaproxy,
   slowStartFraction,
-} from "./rules/haproxy.js";
+} from "./rules/haproxy.ts";
 
 const LETTER = { answer: "o", error: "A", 502: "B", 503: "C", 504: "D", closed: "x", nothing: "t" } as const;
 

@@ -7,11 +7,11 @@ import {
   staleNeighbourMs,
   stepsDownSilently,
   type VrrpSettings,
-} from "../../../src/cluster/entry-points/rules/vrrp.js";
-import { type AddressRouting, addressModel } from "./address.js";
-import type { RandomSource } from "./client.js";
-import { type EntryPointModel, NotModelled } from "./model.js";
-import type { EntryPointCase } from "./recording.js";
+} from "../../../src/cluster/entry-points/rules/vrrp.ts";
+import { type AddressRouting, addressModel } from "./address.ts";
+import type { RandomSource } from "./client.ts";
+import { type EntryPointModel, NotModelled } from "./model.ts";
+import type { EntryPointCase } from "./recording.ts";
 
 /** The host that the client's packets reach from `fromMs` on. */
 type Ownership = readonly [fromMs: number, host: string];

@@ -11,10 +11,10 @@ import { readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { EXIT } from "../../../src/app/cli/exit.js";
-import { namePattern } from "../../../src/base/name-pattern.js";
-import { listLines } from "../../../src/base/text-table.js";
-import { UnusableFile } from "../etcd/fields.js";
+import { EXIT } from "../../../src/app/cli/exit.ts";
+import { namePattern } from "../../../src/base/name-pattern.ts";
+import { listLines } from "../../../src/base/text-table.ts";
+import { UnusableFile } from "../etcd/fields.ts";
 import {
   checkKnownMisses,
   KNOWN_MISSES_FLAG,
@@ -22,11 +22,11 @@ import {
   type KnownMisses,
   type Misses,
   readKnownMisses,
-} from "../known-misses.js";
-import { checkReferenceModel, checkSimulator, SIMULATOR } from "./check.js";
-import type { EntryPointCheck } from "./evaluate.js";
-import { type EntryPointCase, readEntryPointCase } from "./recording.js";
-import { TRIALS_PER_RUN } from "./simulator.js";
+} from "../known-misses.ts";
+import { checkReferenceModel, checkSimulator, SIMULATOR } from "./check.ts";
+import type { EntryPointCheck } from "./evaluate.ts";
+import { type EntryPointCase, readEntryPointCase } from "./recording.ts";
+import { TRIALS_PER_RUN } from "./simulator.ts";
 
 const TRIALS = 2000;
 

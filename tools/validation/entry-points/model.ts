@@ -2,7 +2,7 @@
  * The interface through which the validation simulates each kind of entry point, such as HAProxy, keepalived
  * or DNS.
  */
-import type { ClientResult, RandomSource } from "./client.js";
+import type { ClientResult, RandomSource } from "./client.ts";
 
 export interface SimulatedTrial {
   readonly new: ClientResult | undefined;

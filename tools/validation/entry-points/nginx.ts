@@ -1,11 +1,11 @@
 /** Models nginx in front of the backend servers. */
 
-import { backendTimelines } from "./backends.js";
-import { type EntryPoint, type RandomSource, type Reply, simulateClients } from "./client.js";
-import { durationMs, wordAfter } from "./config.js";
-import { type EntryPointModel, NotModelled } from "./model.js";
-import type { EntryPointCase } from "./recording.js";
-import type { ConditionChange } from "./rules/backend.js";
+import { backendTimelines } from "./backends.ts";
+import { type EntryPoint, type RandomSource, type Reply, simulateClients } from "./client.ts";
+import { durationMs, wordAfter } from "./config.ts";
+import { type EntryPointModel, NotModelled } from "./model.ts";
+import type { EntryPointCase } from "./recording.ts";
+import type { ConditionChange } from "./rules/backend.ts";
 import {
   attempt,
   freshPeer,
@@ -16,7 +16,7 @@ import {
   pickPeer,
   recordFailure,
   recordResponse,
-} from "./rules/nginx.js";
+} from "./rules/nginx.ts";
 
 export function readNginxConfig(config: string): NginxSettings {
   const ms = (word: string, fallback: number) => {

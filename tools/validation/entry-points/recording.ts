@@ -2,8 +2,8 @@
  * Reads recorded failures of real load balancers, routers and DNS resolvers. Times are in milliseconds since
  * the injected event.
  */
-import { Fields } from "../etcd/fields.js";
-import type { ClientResult } from "./client.js";
+import { Fields } from "../etcd/fields.ts";
+import type { ClientResult } from "./client.ts";
 
 export interface RecordedTrial {
   readonly new: RecordedClientResult | undefined;

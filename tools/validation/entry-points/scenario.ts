@@ -3,10 +3,10 @@
  * own in the centre `a`. Whatever else needs a node, such as a host of keepalived, runs in the centre `b`. The
  * testbed has no Kubernetes, so the kubelet and kube-proxy react without delay.
  */
-import type { Model, PolicyModel } from "../../../src/cluster/model/model.js";
-import { formatProblem } from "../../../src/kube/read/problems.js";
-import { compile } from "../../../src/scenario/compile/compile.js";
-import { parseScenario } from "../../../src/scenario/scenario.js";
+import type { Model, PolicyModel } from "../../../src/cluster/model/model.ts";
+import { formatProblem } from "../../../src/kube/read/problems.ts";
+import { compile } from "../../../src/scenario/compile/compile.ts";
+import { parseScenario } from "../../../src/scenario/scenario.ts";
 
 /** The time of the recording's event in the scenario. It leaves time for pods to start, and for earlier events. */
 export const EVENT_MS = 40_000;

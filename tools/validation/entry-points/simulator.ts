@@ -2,12 +2,12 @@
  * Runs the simulator itself, as `seatrial run` does. A run gives the success rate over time, from which the requests
  * of the recording's client are sampled.
  */
-import { MILLISECOND } from "../../../src/base/units/time.js";
-import type { SuccessHistory } from "../../../src/cluster/requests/success-history.js";
-import { runCluster } from "../../../src/cluster/simulate.js";
-import type { RandomSource } from "./client.js";
-import type { ClientTiming, Outage } from "./evaluate.js";
-import { compileTestbed, EVENT_MS, type Testbed } from "./scenario.js";
+import { MILLISECOND } from "../../../src/base/units/time.ts";
+import type { SuccessHistory } from "../../../src/cluster/requests/success-history.ts";
+import { runCluster } from "../../../src/cluster/simulate.ts";
+import type { RandomSource } from "./client.ts";
+import type { ClientTiming, Outage } from "./evaluate.ts";
+import { compileTestbed, EVENT_MS, type Testbed } from "./scenario.ts";
 
 /** A period in which a constant fraction of the requests fails. Its times count from the event. */
 interface FailingPeriod {

@@ -4,7 +4,7 @@
  * which could exhaust a connection pool. Timeouts also fired late, so a few requests succeeded that would
  * otherwise have timed out.
  */
-import type { RandomSource } from "./client.js";
+import type { RandomSource } from "./client.ts";
 
 const MEAN_INTERVAL_MS = 4000;
 /**

@@ -3,10 +3,10 @@
  * gets no scenario if the format has no way to say what was recorded.
  */
 
-import { DEFAULT_HOLD_MS } from "./bird.js";
-import { readHaproxyConfig } from "./haproxy.js";
-import { readNginxConfig } from "./nginx.js";
-import type { EntryPointCase } from "./recording.js";
+import { DEFAULT_HOLD_MS } from "./bird.ts";
+import { readHaproxyConfig } from "./haproxy.ts";
+import { readNginxConfig } from "./nginx.ts";
+import type { EntryPointCase } from "./recording.ts";
 import {
   BACKENDS,
   EVENT_MS,
@@ -16,7 +16,7 @@ import {
   nodeOf,
   PROXY_WORKLOAD,
   type Testbed,
-} from "./scenario.js";
+} from "./scenario.ts";
 
 /** A node forwards only to its own pod, so that the two together stand for one backend. */
 const LOCAL = { type: "LoadBalancer", externalTrafficPolicy: "Local" };

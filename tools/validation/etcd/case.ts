@@ -2,7 +2,7 @@
  * Describes an experiment that was measured on a real etcd cluster: the measured values, and the plan for
  * simulating it.
  */
-import type { Columns, Statistic } from "./statistic.js";
+import type { Columns, Statistic } from "./statistic.ts";
 
 /**
  * One recorded experiment that can be compared with the simulation. `plan` holds the inputs of the

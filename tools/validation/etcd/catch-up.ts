@@ -1,13 +1,13 @@
 /** The experiment in which a follower is killed, falls behind by a number of entries and is restarted. */
 
-import { MILLISECOND } from "../../../src/base/units/time.js";
-import { ConcurrentWriters } from "../../../src/etcd/clients/workloads.js";
-import type { MeasuredCase } from "./case.js";
-import type { Fields } from "./fields.js";
-import { Harness } from "./harness.js";
-import { memberOf, readSetup, type Setup, toUs } from "./setup.js";
-import { addTrial, type Columns } from "./statistic.js";
-import { BUSY_LOAD, column } from "./trials.js";
+import { MILLISECOND } from "../../../src/base/units/time.ts";
+import { ConcurrentWriters } from "../../../src/etcd/clients/workloads.ts";
+import type { MeasuredCase } from "./case.ts";
+import type { Fields } from "./fields.ts";
+import { Harness } from "./harness.ts";
+import { memberOf, readSetup, type Setup, toUs } from "./setup.ts";
+import { addTrial, type Columns } from "./statistic.ts";
+import { BUSY_LOAD, column } from "./trials.ts";
 
 interface CatchUpRun {
   /** The number of entries that the follower misses. */

@@ -3,14 +3,14 @@
  * and the members restarted.
  */
 
-import { MILLISECOND } from "../../../src/base/units/time.js";
-import type { MeasuredCase } from "./case.js";
-import { summaryOf } from "./evaluate.js";
-import type { Fields } from "./fields.js";
-import { Harness } from "./harness.js";
-import { countsOfRounds, electionOf, winners } from "./leader-kill.js";
-import { type MeasuredClient, memberOf, membersAt, readSetup, type Setup } from "./setup.js";
-import { addTrial, type Columns } from "./statistic.js";
+import { MILLISECOND } from "../../../src/base/units/time.ts";
+import type { MeasuredCase } from "./case.ts";
+import { summaryOf } from "./evaluate.ts";
+import type { Fields } from "./fields.ts";
+import { Harness } from "./harness.ts";
+import { countsOfRounds, electionOf, winners } from "./leader-kill.ts";
+import { type MeasuredClient, memberOf, membersAt, readSetup, type Setup } from "./setup.ts";
+import { addTrial, type Columns } from "./statistic.ts";
 import {
   clientsOf,
   column,
@@ -20,7 +20,7 @@ import {
   lineTime,
   startRetryClients,
   stopAll,
-} from "./trials.js";
+} from "./trials.ts";
 
 export interface CentreLossPlan {
   readonly setup: Setup;

@@ -4,9 +4,9 @@
  * recorded round trips. All experiments are simulated with the same parameters.
  */
 
-import type { Micros } from "../../../src/base/units/time.js";
-import { MEASURED_COSTS } from "../../../src/etcd/defaults.js";
-import type { EtcdCosts } from "../../../src/etcd/model.js";
+import type { Micros } from "../../../src/base/units/time.ts";
+import { MEASURED_COSTS } from "../../../src/etcd/defaults.ts";
+import type { EtcdCosts } from "../../../src/etcd/model.ts";
 
 /**
  * Returns the delay that the network emulator and the kernels add to a configured one-way delay. It is half

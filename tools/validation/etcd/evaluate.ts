@@ -8,11 +8,11 @@
  * %.
  */
 
-import { quantileSorted } from "../../../src/base/metrics/quantiles.js";
-import { counted } from "../../../src/base/text-table.js";
-import { type CounterBasedStream, RandomStreams } from "../../../src/engine/random.js";
-import { holmCorrected } from "../../../src/experiments/statistics/statistics.js";
-import type { Columns, Invariant, Rule, Statistic, Value } from "./statistic.js";
+import { quantileSorted } from "../../../src/base/metrics/quantiles.ts";
+import { counted } from "../../../src/base/text-table.ts";
+import { type CounterBasedStream, RandomStreams } from "../../../src/engine/random.ts";
+import { holmCorrected } from "../../../src/experiments/statistics/statistics.ts";
+import type { Columns, Invariant, Rule, Statistic, Value } from "./statistic.ts";
 
 /** The significance level: the probability that a correct model fails the checks of one recording. */
 const ALPHA = 0.01;

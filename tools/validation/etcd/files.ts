@@ -1,17 +1,17 @@
 /** Selects the reader and the simulator for an etcd recording. */
-import type { CaseKind, MeasuredCase, Simulator } from "./case.js";
-import { readCatchUp, simulateCatchUp } from "./catch-up.js";
-import { readCentreLoss, simulateCentreLoss } from "./centre-loss.js";
-import { Fields } from "./fields.js";
-import { readFlapping, simulateFlapping } from "./flapping.js";
-import { readLatency, simulateLatency } from "./latency.js";
-import { readLeaderIsolated, simulateLeaderIsolated } from "./leader-isolated.js";
-import { readLeaderKill, simulateLeaderKill } from "./leader-kill.js";
-import { readMoveLeader, simulateMoveLeader } from "./move-leader.js";
-import { readOneWay, simulateOneWay } from "./one-way.js";
-import { readQuorumLoss, simulateQuorumLoss } from "./quorum-loss.js";
-import { readSlowFollower, simulateSlowFollower } from "./slow-follower.js";
-import type { Columns } from "./statistic.js";
+import type { CaseKind, MeasuredCase, Simulator } from "./case.ts";
+import { readCatchUp, simulateCatchUp } from "./catch-up.ts";
+import { readCentreLoss, simulateCentreLoss } from "./centre-loss.ts";
+import { Fields } from "./fields.ts";
+import { readFlapping, simulateFlapping } from "./flapping.ts";
+import { readLatency, simulateLatency } from "./latency.ts";
+import { readLeaderIsolated, simulateLeaderIsolated } from "./leader-isolated.ts";
+import { readLeaderKill, simulateLeaderKill } from "./leader-kill.ts";
+import { readMoveLeader, simulateMoveLeader } from "./move-leader.ts";
+import { readOneWay, simulateOneWay } from "./one-way.ts";
+import { readQuorumLoss, simulateQuorumLoss } from "./quorum-loss.ts";
+import { readSlowFollower, simulateSlowFollower } from "./slow-follower.ts";
+import type { Columns } from "./statistic.ts";
 
 /**
  * What a recording file contains: an etcd experiment that can be compared, or the reason why it cannot be.

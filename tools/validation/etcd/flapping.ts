@@ -1,13 +1,13 @@
 /** The experiment in which links go down and up repeatedly while clients write at a fixed rate. */
 
-import { MILLISECOND } from "../../../src/base/units/time.js";
-import { OpenLoopWriter } from "../../../src/etcd/clients/workloads.js";
-import type { MeasuredCase } from "./case.js";
-import type { Fields } from "./fields.js";
-import { Attempts, Harness } from "./harness.js";
-import { clientOf, type MeasuredClient, memberOf, readSetup, type Setup, toUs } from "./setup.js";
-import { addTrial, type Columns } from "./statistic.js";
-import { column, initialLeader } from "./trials.js";
+import { MILLISECOND } from "../../../src/base/units/time.ts";
+import { OpenLoopWriter } from "../../../src/etcd/clients/workloads.ts";
+import type { MeasuredCase } from "./case.ts";
+import type { Fields } from "./fields.ts";
+import { Attempts, Harness } from "./harness.ts";
+import { clientOf, type MeasuredClient, memberOf, readSetup, type Setup, toUs } from "./setup.ts";
+import { addTrial, type Columns } from "./statistic.ts";
+import { column, initialLeader } from "./trials.ts";
 
 export interface FlappingPlan {
   readonly setup: Setup;

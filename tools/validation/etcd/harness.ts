@@ -4,20 +4,20 @@
  * milliseconds unless a name says otherwise.
  */
 
-import { MILLISECOND, type Micros } from "../../../src/base/units/time.js";
-import { type CounterBasedStream, RandomStreams } from "../../../src/engine/random.js";
-import type { CallResult, ClientHost } from "../../../src/etcd/clients/client.js";
+import { MILLISECOND, type Micros } from "../../../src/base/units/time.ts";
+import { type CounterBasedStream, RandomStreams } from "../../../src/engine/random.ts";
+import type { CallResult, ClientHost } from "../../../src/etcd/clients/client.ts";
 import {
   type ClientRecord,
   type RecordSink,
   type Target,
   targetOf,
-} from "../../../src/etcd/clients/client-record.js";
-import type { EtcdObserver, StartOptions } from "../../../src/etcd/group-types.js";
-import type { EtcdModel, MemberNumber } from "../../../src/etcd/model.js";
-import type { Request } from "../../../src/etcd/requests.js";
-import { EtcdSimulation } from "../../../src/etcd/simulation.js";
-import { clientHostOf, modelOf, pathOf, type Setup, toUs } from "./setup.js";
+} from "../../../src/etcd/clients/client-record.ts";
+import type { EtcdObserver, StartOptions } from "../../../src/etcd/group-types.ts";
+import type { EtcdModel, MemberNumber } from "../../../src/etcd/model.ts";
+import type { Request } from "../../../src/etcd/requests.ts";
+import { EtcdSimulation } from "../../../src/etcd/simulation.ts";
+import { clientHostOf, modelOf, pathOf, type Setup, toUs } from "./setup.ts";
 
 /**
  * An election event, as a member would log it. "stepped down" means that a leader became a follower.

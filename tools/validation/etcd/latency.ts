@@ -3,13 +3,13 @@
  * cluster.
  */
 
-import { MILLISECOND } from "../../../src/base/units/time.js";
-import { LatencyProbe } from "../../../src/etcd/clients/workloads.js";
-import type { MeasuredCase } from "./case.js";
-import type { Fields } from "./fields.js";
-import { Harness } from "./harness.js";
-import { clientOf, type MeasuredClient, memberOf, readSetup, type Setup, toUs } from "./setup.js";
-import type { Columns, Value } from "./statistic.js";
+import { MILLISECOND } from "../../../src/base/units/time.ts";
+import { LatencyProbe } from "../../../src/etcd/clients/workloads.ts";
+import type { MeasuredCase } from "./case.ts";
+import type { Fields } from "./fields.ts";
+import { Harness } from "./harness.ts";
+import { clientOf, type MeasuredClient, memberOf, readSetup, type Setup, toUs } from "./setup.ts";
+import type { Columns, Value } from "./statistic.ts";
 
 export type RequestKind = "put" | "lin" | "ser";
 

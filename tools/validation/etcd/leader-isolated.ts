@@ -3,14 +3,14 @@
  * both directions. Clients write to the other members and read from the leader.
  */
 
-import { MILLISECOND } from "../../../src/base/units/time.js";
-import type { MeasuredCase } from "./case.js";
-import type { Fields } from "./fields.js";
-import { firstLine, Harness, type Link } from "./harness.js";
-import { countsOfRounds, electionOf, PAUSE_AFTER_OK_MS, winners } from "./leader-kill.js";
-import { retryReader } from "./readers.js";
-import { type MeasuredClient, membersAt, readSetup, type Setup } from "./setup.js";
-import { addTrial, type Columns, type Rule } from "./statistic.js";
+import { MILLISECOND } from "../../../src/base/units/time.ts";
+import type { MeasuredCase } from "./case.ts";
+import type { Fields } from "./fields.ts";
+import { firstLine, Harness, type Link } from "./harness.ts";
+import { countsOfRounds, electionOf, PAUSE_AFTER_OK_MS, winners } from "./leader-kill.ts";
+import { retryReader } from "./readers.ts";
+import { type MeasuredClient, membersAt, readSetup, type Setup } from "./setup.ts";
+import { addTrial, type Columns, type Rule } from "./statistic.ts";
 import {
   clientsOf,
   column,
@@ -21,7 +21,7 @@ import {
   startRetryClients,
   stopAll,
   WRITES_BEFORE_MS,
-} from "./trials.js";
+} from "./trials.ts";
 
 export interface IsolatedPlan {
   readonly setup: Setup;

@@ -2,12 +2,12 @@
  * The experiment in which the leader is killed with SIGKILL while clients write. Messages already in flight
  * still arrive.
  */
-import { OpenLoopWriter } from "../../../src/etcd/clients/workloads.js";
-import type { MeasuredCase } from "./case.js";
-import type { Fields } from "./fields.js";
-import { Attempts, firstLine, Harness } from "./harness.js";
-import { type MeasuredClient, readSetup, type Setup, toUs } from "./setup.js";
-import { addTrial, type Columns } from "./statistic.js";
+import { OpenLoopWriter } from "../../../src/etcd/clients/workloads.ts";
+import type { MeasuredCase } from "./case.ts";
+import type { Fields } from "./fields.ts";
+import { Attempts, firstLine, Harness } from "./harness.ts";
+import { type MeasuredClient, readSetup, type Setup, toUs } from "./setup.ts";
+import { addTrial, type Columns } from "./statistic.ts";
 import {
   clientsOf,
   column,
@@ -19,7 +19,7 @@ import {
   startRetryClients,
   stopAll,
   WRITES_BEFORE_MS,
-} from "./trials.js";
+} from "./trials.ts";
 
 export interface LeaderKillPlan {
   readonly setup: Setup;

@@ -13,17 +13,17 @@ import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import picomatch from "picomatch";
-import { EXIT } from "../../../src/app/cli/exit.js";
-import { processTerminal, type Terminal } from "../../../src/app/cli/terminal.js";
-import { runJobs } from "../../../src/experiments/runner/pool.js";
-import { checkKnownMisses, KNOWN_MISSES_FLAG, KNOWN_MISSES_HELP, type Misses } from "../known-misses.js";
-import type { MeasuredCase } from "./case.js";
-import { evaluate } from "./evaluate.js";
-import { UnusableFile } from "./fields.js";
-import { readFile } from "./files.js";
-import { type FileReport, labelOf, markdownOf, missed, tableOf } from "./report.js";
-import type { Columns } from "./statistic.js";
-import { type CasePlan, type RunJob, runJob } from "./task.js";
+import { EXIT } from "../../../src/app/cli/exit.ts";
+import { processTerminal, type Terminal } from "../../../src/app/cli/terminal.ts";
+import { runJobs } from "../../../src/experiments/runner/pool.ts";
+import { checkKnownMisses, KNOWN_MISSES_FLAG, KNOWN_MISSES_HELP, type Misses } from "../known-misses.ts";
+import type { MeasuredCase } from "./case.ts";
+import { evaluate } from "./evaluate.ts";
+import { UnusableFile } from "./fields.ts";
+import { readFile } from "./files.ts";
+import { type FileReport, labelOf, markdownOf, missed, tableOf } from "./report.ts";
+import type { Columns } from "./statistic.ts";
+import { type CasePlan, type RunJob, runJob } from "./task.ts";
 
 const TRIALS = 1000;
 /** The list of known misses holds for this number of trials, which keeps the comparison short enough for CI. */
@@ -123,7 +123,7 @@ export async function compareCases(
       common: plans,
       jobs,
       order: jobs.map((_, index) => index),
-      task: new URL("./task.js", import.meta.url).href,
+      task: new URL("./task.ts", import.meta.url).href,
       load: async () => ({ runJob }),
       onOutcome: (index, outcome) => {
         const job = jobs[index] as RunJob;

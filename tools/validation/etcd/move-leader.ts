@@ -1,13 +1,13 @@
 /** The experiment in which leadership is transferred on request while a client writes continuously. */
 
-import { MILLISECOND } from "../../../src/base/units/time.js";
-import { SequentialWriter } from "../../../src/etcd/clients/workloads.js";
-import type { MeasuredCase } from "./case.js";
-import type { Fields } from "./fields.js";
-import { Attempts, firstLine, Harness } from "./harness.js";
-import { type MeasuredClient, memberOf, readSetup, type Setup, toUs } from "./setup.js";
-import { addTrial, type Columns } from "./statistic.js";
-import { column } from "./trials.js";
+import { MILLISECOND } from "../../../src/base/units/time.ts";
+import { SequentialWriter } from "../../../src/etcd/clients/workloads.ts";
+import type { MeasuredCase } from "./case.ts";
+import type { Fields } from "./fields.ts";
+import { Attempts, firstLine, Harness } from "./harness.ts";
+import { type MeasuredClient, memberOf, readSetup, type Setup, toUs } from "./setup.ts";
+import { addTrial, type Columns } from "./statistic.ts";
+import { column } from "./trials.ts";
 
 export interface MoveLeaderPlan {
   readonly setup: Setup;

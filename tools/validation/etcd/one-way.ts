@@ -2,13 +2,13 @@
  * The experiment in which some links temporarily drop all packets in one direction. Each variant chooses
  * different links, and the variants run in sequence on one cluster.
  */
-import { MILLISECOND } from "../../../src/base/units/time.js";
-import type { MeasuredCase } from "./case.js";
-import type { Fields } from "./fields.js";
-import { firstLine, Harness, type Link } from "./harness.js";
-import { PAUSE_AFTER_OK_MS } from "./leader-kill.js";
-import { type MeasuredClient, membersAt, readSetup, type Setup } from "./setup.js";
-import { addTrial, type Columns, type Statistic, type Value } from "./statistic.js";
+import { MILLISECOND } from "../../../src/base/units/time.ts";
+import type { MeasuredCase } from "./case.ts";
+import type { Fields } from "./fields.ts";
+import { firstLine, Harness, type Link } from "./harness.ts";
+import { PAUSE_AFTER_OK_MS } from "./leader-kill.ts";
+import { type MeasuredClient, membersAt, readSetup, type Setup } from "./setup.ts";
+import { addTrial, type Columns, type Statistic, type Value } from "./statistic.ts";
 import {
   BUSY_LOAD,
   clientsOf,
@@ -18,7 +18,7 @@ import {
   startRetryClients,
   stopAll,
   WRITES_BEFORE_MS,
-} from "./trials.js";
+} from "./trials.ts";
 
 interface Variant {
   readonly label: string;

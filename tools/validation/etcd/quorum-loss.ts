@@ -4,15 +4,15 @@
  * acknowledged writes that are missing from it.
  */
 
-import { MILLISECOND, type Micros, SECOND } from "../../../src/base/units/time.js";
-import type { ClientHost, Sleeper } from "../../../src/etcd/clients/client.js";
-import type { Target } from "../../../src/etcd/clients/client-record.js";
-import type { MeasuredCase } from "./case.js";
-import type { Fields } from "./fields.js";
-import { Harness } from "./harness.js";
-import { memberOf, readSetup, type Setup } from "./setup.js";
-import { addTrial, type Columns, type Statistic, type Value } from "./statistic.js";
-import { column } from "./trials.js";
+import { MILLISECOND, type Micros, SECOND } from "../../../src/base/units/time.ts";
+import type { ClientHost, Sleeper } from "../../../src/etcd/clients/client.ts";
+import type { Target } from "../../../src/etcd/clients/client-record.ts";
+import type { MeasuredCase } from "./case.ts";
+import type { Fields } from "./fields.ts";
+import { Harness } from "./harness.ts";
+import { memberOf, readSetup, type Setup } from "./setup.ts";
+import { addTrial, type Columns, type Statistic, type Value } from "./statistic.ts";
+import { column } from "./trials.ts";
 
 export interface QuorumLossPlan {
   readonly setup: Setup;

@@ -1,6 +1,6 @@
-import { SequentialReader } from "../../../src/etcd/clients/workloads.js";
-import { Attempts, type Harness } from "./harness.js";
-import { toUs } from "./setup.js";
+import { SequentialReader } from "../../../src/etcd/clients/workloads.ts";
+import { Attempts, type Harness } from "./harness.ts";
+import { toUs } from "./setup.ts";
 
 /** Starts a reader in the member's centre that keeps reading after failures. */
 export function retryReader(

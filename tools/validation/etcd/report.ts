@@ -1,6 +1,6 @@
 /** Formats the results for the terminal and for the documentation. */
-import { tableLines } from "../../../src/base/text-table.js";
-import type { Check, Evaluation, Summary } from "./evaluate.js";
+import { tableLines } from "../../../src/base/text-table.ts";
+import type { Check, Evaluation, Summary } from "./evaluate.ts";
 
 /** The result for one file. This type is the --json output, so the field names must not change. */
 export interface FileReport {

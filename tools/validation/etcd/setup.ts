@@ -1,6 +1,6 @@
 /** Reads the measured cluster from a file and builds the model to simulate. */
 
-import { MILLISECOND, type Micros } from "../../../src/base/units/time.js";
+import { MILLISECOND, type Micros } from "../../../src/base/units/time.ts";
 import {
   ETCD_MODEL_DEFAULTS,
   type EtcdCosts,
@@ -8,9 +8,9 @@ import {
   type HostModel,
   type MemberModel,
   type PathModel,
-} from "../../../src/etcd/model.js";
-import { COSTS, overheadUs } from "./constants.js";
-import type { Fields } from "./fields.js";
+} from "../../../src/etcd/model.ts";
+import { COSTS, overheadUs } from "./constants.ts";
+import type { Fields } from "./fields.ts";
 
 export interface MeasuredMember {
   readonly name: string;

@@ -3,14 +3,14 @@
  * packets or are killed. Each variant applies one set of such changes, and the variants run in sequence on
  * one cluster.
  */
-import { MILLISECOND } from "../../../src/base/units/time.js";
-import type { MeasuredCase } from "./case.js";
-import { overheadUs } from "./constants.js";
-import type { Fields } from "./fields.js";
-import { Harness, type Link } from "./harness.js";
-import { probe } from "./latency.js";
-import { type MeasuredClient, memberOf, membersAt, readSetup, type Setup } from "./setup.js";
-import type { Columns, Statistic, Value } from "./statistic.js";
+import { MILLISECOND } from "../../../src/base/units/time.ts";
+import type { MeasuredCase } from "./case.ts";
+import { overheadUs } from "./constants.ts";
+import type { Fields } from "./fields.ts";
+import { Harness, type Link } from "./harness.ts";
+import { probe } from "./latency.ts";
+import { type MeasuredClient, memberOf, membersAt, readSetup, type Setup } from "./setup.ts";
+import type { Columns, Statistic, Value } from "./statistic.ts";
 
 interface PathChange extends Link {
   /** The new one-way delay, or null to leave the delay unchanged. */

@@ -1,7 +1,7 @@
 /** A job for a worker thread: one simulation run of one recorded experiment. */
-import type { CaseKind } from "./case.js";
-import { simulateRun } from "./files.js";
-import type { Columns } from "./statistic.js";
+import type { CaseKind } from "./case.ts";
+import { simulateRun } from "./files.ts";
+import type { Columns } from "./statistic.ts";
 
 export interface RunJob {
   /** The index of the experiment in the list that all workers share. */

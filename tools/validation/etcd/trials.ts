@@ -1,11 +1,11 @@
 /** Helpers that the outage experiments share: readers for trial fields, and clients that retry. */
 
-import type { Micros } from "../../../src/base/units/time.js";
-import { retryWriter, type SequentialWriter } from "../../../src/etcd/clients/workloads.js";
-import type { Fields } from "./fields.js";
-import { Attempts, type Harness } from "./harness.js";
-import { clientOf, type MeasuredClient, type Setup, toUs } from "./setup.js";
-import type { Rule, Statistic, Value } from "./statistic.js";
+import type { Micros } from "../../../src/base/units/time.ts";
+import { retryWriter, type SequentialWriter } from "../../../src/etcd/clients/workloads.ts";
+import type { Fields } from "./fields.ts";
+import { Attempts, type Harness } from "./harness.ts";
+import { clientOf, type MeasuredClient, type Setup, toUs } from "./setup.ts";
+import type { Rule, Statistic, Value } from "./statistic.ts";
 
 /** The clients write for a random time in this range before the failure is injected. */
 export const WRITES_BEFORE_MS = [200, 1500] as const;

@@ -1,7 +1,7 @@
 /** Compares predictions with recorded trials, by the tolerances in tools/recordings/failovers/README.md. */
-import { present } from "../../../src/base/assert.js";
-import { manifestsOf, type Prediction, predict } from "./predict.js";
-import { type EventName, losesTwo, type Series, type Trial } from "./recording.js";
+import { present } from "../../../src/base/assert.ts";
+import { manifestsOf, type Prediction, predict } from "./predict.ts";
+import { type EventName, losesTwo, type Series, type Trial } from "./recording.ts";
 
 const TOLERANCE_FRACTION = 0.25;
 const TOLERANCE_SECONDS = 3;

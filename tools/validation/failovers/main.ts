@@ -6,13 +6,13 @@
  */
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
-import { EXIT } from "../../../src/app/cli/exit.js";
-import { tableLines } from "../../../src/base/text-table.js";
-import { UnusableFile } from "../etcd/fields.js";
-import { filesIn } from "../json-files.js";
-import { type Check, checkSeries, passes } from "./compare.js";
-import { unmodelledSettings } from "./programs.js";
-import { readSeries } from "./recording.js";
+import { EXIT } from "../../../src/app/cli/exit.ts";
+import { tableLines } from "../../../src/base/text-table.ts";
+import { UnusableFile } from "../etcd/fields.ts";
+import { filesIn } from "../json-files.ts";
+import { type Check, checkSeries, passes } from "./compare.ts";
+import { unmodelledSettings } from "./programs.ts";
+import { readSeries } from "./recording.ts";
 
 const RUNS = 21;
 

@@ -2,19 +2,19 @@
  * Predicts a recorded event. The scenario has the manifests of the series and switches detection on, so the product
  * must recognise the application and read its settings. Each pod runs in a zone of its own.
  */
-import { assert, present } from "../../../src/base/assert.js";
-import { SECOND } from "../../../src/base/units/time.js";
-import type { ApplicationModel } from "../../../src/cluster/applications/rules/model.js";
-import { Cluster } from "../../../src/cluster/cluster.js";
-import type { ScenarioModel } from "../../../src/cluster/model/model.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { formatProblem } from "../../../src/kube/read/problems.js";
-import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
-import { registryWith } from "../../../src/policies/registry.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { UnusableFile } from "../etcd/fields.js";
-import { installationOf } from "./programs.js";
-import { type EventName, losesTwo, type Series } from "./recording.js";
+import { assert, present } from "../../../src/base/assert.ts";
+import { SECOND } from "../../../src/base/units/time.ts";
+import type { ApplicationModel } from "../../../src/cluster/applications/rules/model.ts";
+import { Cluster } from "../../../src/cluster/cluster.ts";
+import type { ScenarioModel } from "../../../src/cluster/model/model.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { formatProblem } from "../../../src/kube/read/problems.ts";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
+import { registryWith } from "../../../src/policies/registry.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import { UnusableFile } from "../etcd/fields.ts";
+import { installationOf } from "./programs.ts";
+import { type EventName, losesTwo, type Series } from "./recording.ts";
 
 /** The rate of the recorder's client. */
 const WRITES_PER_SECOND = 5;

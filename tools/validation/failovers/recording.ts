@@ -1,6 +1,6 @@
 /** Reads a recording of failovers. tools/recordings/failovers/README.md describes the format. */
-import { Fields } from "../etcd/fields.js";
-import { PROGRAMS, type Program, type Settings } from "./programs.js";
+import { Fields } from "../etcd/fields.ts";
+import { PROGRAMS, type Program, type Settings } from "./programs.ts";
 
 const ONE_LOST = (["leader", "follower"] as const).flatMap((member) =>
   (["power", "sigterm", "kill", "cut"] as const).map((fault) => `${member}-${fault}` as const),

@@ -1,8 +1,8 @@
 /** Reproduces recorded runs of the GPU packing experiment and compares every placement. */
 import { createHash } from "node:crypto";
-import { GPU_MILLI_PER_GPU } from "../../../src/kube/api/well-known.js";
-import { gpuMilliInUse, type PackedPod, packPods } from "./packing-run.js";
-import { type Checkpoint, type PackingRecording, type PackingTrace, POLICY_OF } from "./recording.js";
+import { GPU_MILLI_PER_GPU } from "../../../src/kube/api/well-known.ts";
+import { gpuMilliInUse, type PackedPod, packPods } from "./packing-run.ts";
+import { type Checkpoint, type PackingRecording, type PackingTrace, POLICY_OF } from "./recording.ts";
 
 export interface CheckedRun extends Checkpoint {
   readonly ours: { readonly scheduled: number; readonly usedGpuMilli: number; readonly sha256: string };

@@ -8,13 +8,13 @@ import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { EXIT } from "../../../src/app/cli/exit.js";
-import { listLines } from "../../../src/base/text-table.js";
-import { readCsv } from "../../../src/kube/read/csv.js";
-import { formatProblem, Problems } from "../../../src/kube/read/problems.js";
-import { readOpenbNodes, readOpenbPods } from "../../../src/kube/traces/openb.js";
-import { type CheckedRun, checkRun, randomAllocation } from "./check.js";
-import { type PackingRecording, type PackingTrace, readPackingRecording } from "./recording.js";
+import { EXIT } from "../../../src/app/cli/exit.ts";
+import { listLines } from "../../../src/base/text-table.ts";
+import { readCsv } from "../../../src/kube/read/csv.ts";
+import { formatProblem, Problems } from "../../../src/kube/read/problems.ts";
+import { readOpenbNodes, readOpenbPods } from "../../../src/kube/traces/openb.ts";
+import { type CheckedRun, checkRun, randomAllocation } from "./check.ts";
+import { type PackingRecording, type PackingTrace, readPackingRecording } from "./recording.ts";
 
 /** The number of runs for the mean of the Random policy, and its tolerance in percentage points. */
 const RANDOM_RUNS = 10;

@@ -3,8 +3,8 @@
  * trace arrive in sequence and never leave, and an unschedulable pod is dropped. No time is simulated.
  */
 
-import { RandomStreams } from "../../../src/engine/random.js";
-import { GPU_MILLI_PER_GPU } from "../../../src/kube/api/well-known.js";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { GPU_MILLI_PER_GPU } from "../../../src/kube/api/well-known.ts";
 import {
   OPENB_NAMESPACE,
   type OpenbNode,
@@ -12,19 +12,19 @@ import {
   openbKindOf,
   openbNodeObjects,
   openbTemplate,
-} from "../../../src/kube/traces/openb.js";
-import { SchedulerCache } from "../../../src/policies/framework/cache.js";
-import { SchedulingFramework } from "../../../src/policies/framework/framework.js";
-import { compileNode } from "../../../src/policies/framework/node.js";
-import { Nominator } from "../../../src/policies/framework/nominator.js";
-import type { PodInfo, PodShape } from "../../../src/policies/framework/pod-info.js";
-import type { ProfileSpec } from "../../../src/policies/framework/profile-spec.js";
-import { ResourceTable } from "../../../src/policies/framework/resources.js";
-import { compileShape } from "../../../src/policies/framework/shape.js";
-import { DEFAULT_SCHEDULER_NAME } from "../../../src/policies/profiles.js";
-import { registryWith } from "../../../src/policies/registry.js";
-import { typicalPodsOf } from "../../../src/policies/research/gpu-cards/fragmentation.js";
-import type { GpuPolicyArgs } from "../../../src/policies/research/gpu-cards/gpu-policy.js";
+} from "../../../src/kube/traces/openb.ts";
+import { SchedulerCache } from "../../../src/policies/framework/cache.ts";
+import { SchedulingFramework } from "../../../src/policies/framework/framework.ts";
+import { compileNode } from "../../../src/policies/framework/node.ts";
+import { Nominator } from "../../../src/policies/framework/nominator.ts";
+import type { PodInfo, PodShape } from "../../../src/policies/framework/pod-info.ts";
+import type { ProfileSpec } from "../../../src/policies/framework/profile-spec.ts";
+import { ResourceTable } from "../../../src/policies/framework/resources.ts";
+import { compileShape } from "../../../src/policies/framework/shape.ts";
+import { DEFAULT_SCHEDULER_NAME } from "../../../src/policies/profiles.ts";
+import { registryWith } from "../../../src/policies/registry.ts";
+import { typicalPodsOf } from "../../../src/policies/research/gpu-cards/fragmentation.ts";
+import type { GpuPolicyArgs } from "../../../src/policies/research/gpu-cards/gpu-policy.ts";
 
 export interface PackingInput {
   readonly nodes: readonly OpenbNode[];

@@ -2,9 +2,9 @@
  * Reads recorded runs of the published GPU packing experiment. Each trace has a folder with the pods' arrival
  * order, the nodes' ranks, and a hash of all placements for each policy and seed.
  */
-import { readCsv } from "../../../src/kube/read/csv.js";
-import type { Problems } from "../../../src/kube/read/problems.js";
-import type { OpenbNode, OpenbPod } from "../../../src/kube/traces/openb.js";
+import { readCsv } from "../../../src/kube/read/csv.ts";
+import type { Problems } from "../../../src/kube/read/problems.ts";
+import type { OpenbNode, OpenbPod } from "../../../src/kube/traces/openb.ts";
 
 /** The contents of one folder's files. */
 export interface RecordingFiles {

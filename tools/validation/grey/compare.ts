@@ -1,7 +1,7 @@
 /** Compares one simulated run with the ranges of its trial. */
 import { mean } from "d3-array";
-import type { Prediction } from "./predict.js";
-import type { Trial } from "./recording.js";
+import type { Prediction } from "./predict.ts";
+import type { Trial } from "./recording.ts";
 
 /** A success rate from which a prediction counts as healthy. */
 const HEALTHY_SHARE = 0.9;

@@ -5,12 +5,12 @@
  * Otherwise it is 1, or 2 for invalid arguments or files.
  */
 import { parseArgs } from "node:util";
-import { EXIT } from "../../../src/app/cli/exit.js";
-import { tableLines } from "../../../src/base/text-table.js";
-import { compareEach } from "../recorded-scenarios.js";
-import { type Comparison, compare, passes } from "./compare.js";
-import { predict } from "./predict.js";
-import { readTrial } from "./recording.js";
+import { EXIT } from "../../../src/app/cli/exit.ts";
+import { tableLines } from "../../../src/base/text-table.ts";
+import { compareEach } from "../recorded-scenarios.ts";
+import { type Comparison, compare, passes } from "./compare.ts";
+import { predict } from "./predict.ts";
+import { readTrial } from "./recording.ts";
 
 const RUNS = 5;
 

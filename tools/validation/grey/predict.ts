@@ -1,7 +1,7 @@
 /** Runs the scenario of a trial. Its first replication is the one that `seatrial run` simulates. */
-import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
-import { runModel } from "../../../src/cluster/simulate.js";
-import { compileScenario } from "../recorded-scenarios.js";
+import { MILLISECOND, SECOND } from "../../../src/base/units/time.ts";
+import { runModel } from "../../../src/cluster/simulate.ts";
+import { compileScenario } from "../recorded-scenarios.ts";
 
 /** The units are those of the recordings. A value that the run does not report is NaN. */
 export interface Prediction {

@@ -1,6 +1,6 @@
 /** Reads a trial of tools/recordings/grey. */
 import { z } from "zod";
-import { parseRecording } from "../recorded-scenarios.js";
+import { parseRecording } from "../recorded-scenarios.ts";
 
 const range = z.tuple([z.number(), z.number()]);
 

@@ -3,12 +3,12 @@
  * distribution, so a fact must equal the one that most runs give, and a time must lie in the range of the runs,
  * widened by the tolerance of the mechanisms that lead to it.
  */
-import type { ScenarioModel } from "../../../src/cluster/model/model.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import { podSpecOf } from "../../../src/kube/rules/workload-kinds.js";
-import { type Outcome, outcomeOf, type WorkloadOutcome } from "./outcome.js";
-import type { Incident, RecordedWorkload, Truth } from "./recording.js";
-import { incidentScenario, kindOfAction } from "./setup.js";
+import type { ScenarioModel } from "../../../src/cluster/model/model.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import { podSpecOf } from "../../../src/kube/rules/workload-kinds.ts";
+import { type Outcome, outcomeOf, type WorkloadOutcome } from "./outcome.ts";
+import type { Incident, RecordedWorkload, Truth } from "./recording.ts";
+import { incidentScenario, kindOfAction } from "./setup.ts";
 
 export interface Check {
   readonly group: "fate" | "pending" | "node" | "eviction" | "start" | "recovery";

@@ -8,11 +8,11 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { EXIT } from "../../../src/app/cli/exit.js";
-import { tableLines } from "../../../src/base/text-table.js";
-import { UnusableFile } from "../etcd/fields.js";
-import { type Check, checkIncident, median } from "./compare.js";
-import { isIncident, readIncident } from "./recording.js";
+import { EXIT } from "../../../src/app/cli/exit.ts";
+import { tableLines } from "../../../src/base/text-table.ts";
+import { UnusableFile } from "../etcd/fields.ts";
+import { type Check, checkIncident, median } from "./compare.ts";
+import { isIncident, readIncident } from "./recording.ts";
 
 const RUNS = 30;
 

@@ -1,9 +1,9 @@
 /** Reduces a simulated run to the quantities that an incident's recording has, in seconds from its beginning. */
 
-import type { Replication } from "../../../src/base/metrics/replication.js";
-import { SECOND } from "../../../src/base/units/time.js";
-import type { Model } from "../../../src/cluster/model/model.js";
-import { ZERO_SECONDS } from "./setup.js";
+import type { Replication } from "../../../src/base/metrics/replication.ts";
+import { SECOND } from "../../../src/base/units/time.ts";
+import type { Model } from "../../../src/cluster/model/model.ts";
+import { ZERO_SECONDS } from "./setup.ts";
 
 export interface WorkloadOutcome {
   readonly before: number;

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { UnusableFile } from "../etcd/fields.js";
+import { UnusableFile } from "../etcd/fields.ts";
 
 export interface Action {
   readonly at: number;

@@ -3,27 +3,27 @@
  * place of the zone outages. Nothing else that was recorded reaches this file.
  */
 
-import { formatDuration, SECOND } from "../../../src/base/units/time.js";
-import type { ScenarioModel } from "../../../src/cluster/model/model.js";
-import { BadInput } from "../../../src/experiments/input/bad-input.js";
-import { formatProblem } from "../../../src/kube/read/problems.js";
-import { placeOf } from "../../../src/kube/read/snapshot.js";
-import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import type { ClusterFacts } from "../../../src/scenario/init/facts.js";
-import type { Contribution, Part } from "../../../src/scenario/init/part.js";
-import { outagePart } from "../../../src/scenario/init/parts/outage.js";
-import { providerPart } from "../../../src/scenario/init/parts/provider.js";
-import { readSource } from "../../../src/scenario/init/source.js";
+import { formatDuration, SECOND } from "../../../src/base/units/time.ts";
+import type { ScenarioModel } from "../../../src/cluster/model/model.ts";
+import { BadInput } from "../../../src/experiments/input/bad-input.ts";
+import { formatProblem } from "../../../src/kube/read/problems.ts";
+import { placeOf } from "../../../src/kube/read/snapshot.ts";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import type { ClusterFacts } from "../../../src/scenario/init/facts.ts";
+import type { Contribution, Part } from "../../../src/scenario/init/part.ts";
+import { outagePart } from "../../../src/scenario/init/parts/outage.ts";
+import { providerPart } from "../../../src/scenario/init/parts/provider.ts";
+import { readSource } from "../../../src/scenario/init/source.ts";
 import {
   CLUSTER_PARTS,
   QUESTION_PARTS,
   SCENARIO_FILE,
   starterScenario,
-} from "../../../src/scenario/init/starter.js";
-import { scenarioText } from "../../../src/scenario/init/text.js";
-import { UnusableFile } from "../etcd/fields.js";
-import type { Action } from "./recording.js";
+} from "../../../src/scenario/init/starter.ts";
+import { scenarioText } from "../../../src/scenario/init/text.ts";
+import { UnusableFile } from "../etcd/fields.ts";
+import type { Action } from "./recording.ts";
 
 /** The simulated time at which the incident begins. */
 export const ZERO_SECONDS = 60;

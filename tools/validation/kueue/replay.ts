@@ -2,19 +2,19 @@
  * Replays a recorded timeline of Kueue's admission. The simulator continues from its own decisions. After each
  * step, the events, the state of every Workload, the usage and the shares are compared.
  */
-import { parseQuantity } from "../../../src/base/units/quantity.js";
-import { SECOND } from "../../../src/base/units/time.js";
-import type { KubernetesObject } from "../../../src/kube/api/objects.js";
-import { readManifests } from "../../../src/kube/read/manifests.js";
-import { Problems } from "../../../src/kube/read/problems.js";
-import { KueueJobs } from "../../../src/policies/kueue/jobs.js";
-import { type CycleResult, Kueue } from "../../../src/policies/kueue/kueue.js";
-import { amountOf } from "../../../src/policies/kueue/quota-tree.js";
-import { settle } from "../../../src/policies/kueue/settle.js";
-import { shareOf } from "../../../src/policies/kueue/shares.js";
-import type { Workload } from "../../../src/policies/kueue/types.js";
-import { Differences } from "../decisions/differences.js";
-import { UnreadableRecording } from "../decisions/recording.js";
+import { parseQuantity } from "../../../src/base/units/quantity.ts";
+import { SECOND } from "../../../src/base/units/time.ts";
+import type { KubernetesObject } from "../../../src/kube/api/objects.ts";
+import { readManifests } from "../../../src/kube/read/manifests.ts";
+import { Problems } from "../../../src/kube/read/problems.ts";
+import { KueueJobs } from "../../../src/policies/kueue/jobs.ts";
+import { type CycleResult, Kueue } from "../../../src/policies/kueue/kueue.ts";
+import { amountOf } from "../../../src/policies/kueue/quota-tree.ts";
+import { settle } from "../../../src/policies/kueue/settle.ts";
+import { shareOf } from "../../../src/policies/kueue/shares.ts";
+import type { Workload } from "../../../src/policies/kueue/types.ts";
+import { Differences } from "../decisions/differences.ts";
+import { UnreadableRecording } from "../decisions/recording.ts";
 
 type ByName<Value> = Readonly<Record<string, Value>>;
 type Usage = ByName<ByName<string | { readonly total: string }>>;

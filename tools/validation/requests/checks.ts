@@ -1,19 +1,19 @@
 /** Runs `check` on what was known before an incident. Nothing that was recorded during it reaches this file. */
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import type { CheckResult } from "../../../src/base/check/result.js";
-import { runCheck } from "../../../src/check/check.js";
-import { readCheckInput } from "../../../src/check/input.js";
-import type { TrialResults } from "../../../src/check/trials/types.js";
-import type { CheckSettings } from "../../../src/check/types.js";
-import { userFiles } from "../../../src/experiments/input/files.js";
-import type { KubernetesObject } from "../../../src/kube/api/objects.js";
-import { withTexts } from "../../../src/kube/read/texts.js";
-import { isWorkload, managedBy, subjectOf } from "../../../src/kube/rules/workload-kinds.js";
-import { DEAD_CONNECTION_TIMEOUT } from "../../../src/scenario/defaults.js";
-import { findManifests } from "../../../src/scenario/init/manifests.js";
-import { durationUs } from "../../../src/scenario/scalars.js";
-import { type Recording, recordingFolders, type StandIns, subfolders } from "./recording.js";
+import type { CheckResult } from "../../../src/base/check/result.ts";
+import { runCheck } from "../../../src/check/check.ts";
+import { readCheckInput } from "../../../src/check/input.ts";
+import type { TrialResults } from "../../../src/check/trials/types.ts";
+import type { CheckSettings } from "../../../src/check/types.ts";
+import { userFiles } from "../../../src/experiments/input/files.ts";
+import type { KubernetesObject } from "../../../src/kube/api/objects.ts";
+import { withTexts } from "../../../src/kube/read/texts.ts";
+import { isWorkload, managedBy, subjectOf } from "../../../src/kube/rules/workload-kinds.ts";
+import { DEAD_CONNECTION_TIMEOUT } from "../../../src/scenario/defaults.ts";
+import { findManifests } from "../../../src/scenario/init/manifests.ts";
+import { durationUs } from "../../../src/scenario/scalars.ts";
+import { type Recording, recordingFolders, type StandIns, subfolders } from "./recording.ts";
 
 /** A folder of manifests, or the text of one file. */
 export type Source = { readonly folder: string } | { readonly text: string };

@@ -1,9 +1,9 @@
 /** Reads from the findings of `check` what they say about one Service in one recorded incident. */
-import type { CheckResult, Finding, Trial, TrialOutcome } from "../../../src/base/check/result.js";
-import { parseSubject } from "../../../src/base/metrics/subject.js";
-import { DEFAULT_RATE } from "../../../src/scenario/invented-rates.js";
-import { type Harm, withCallees } from "./recorded.js";
-import type { Recording } from "./recording.js";
+import type { CheckResult, Finding, Trial, TrialOutcome } from "../../../src/base/check/result.ts";
+import { parseSubject } from "../../../src/base/metrics/subject.ts";
+import { DEFAULT_RATE } from "../../../src/scenario/invented-rates.ts";
+import { type Harm, withCallees } from "./recorded.ts";
+import type { Recording } from "./recording.ts";
 
 const SIMULATED_REQUESTS_PER_SECOND = Number.parseFloat(DEFAULT_RATE);
 

@@ -1,15 +1,15 @@
 /** The arguments and the output of `npm run validate:requests`. */
 import { relative } from "node:path";
 import { parseArgs } from "node:util";
-import { EXIT } from "../../../src/app/cli/exit.js";
-import { counted } from "../../../src/base/text-table.js";
-import { BadInput } from "../../../src/experiments/input/bad-input.js";
-import { Checks } from "./checks.js";
-import { COMPARISONS, compareRecording, type Pair } from "./compare.js";
-import { compareLongLived, LONG_LIVED } from "./long-lived.js";
-import type { Harm } from "./recorded.js";
-import { readRecording, recordingFolders } from "./recording.js";
-import { MISSES, type Verdict } from "./verdicts.js";
+import { EXIT } from "../../../src/app/cli/exit.ts";
+import { counted } from "../../../src/base/text-table.ts";
+import { BadInput } from "../../../src/experiments/input/bad-input.ts";
+import { Checks } from "./checks.ts";
+import { COMPARISONS, compareRecording, type Pair } from "./compare.ts";
+import { compareLongLived, LONG_LIVED } from "./long-lived.ts";
+import type { Harm } from "./recorded.ts";
+import { readRecording, recordingFolders } from "./recording.ts";
+import { MISSES, type Verdict } from "./verdicts.ts";
 
 const USAGE = `Usage: npm run validate:requests -- FOLDER... [--all]
 

@@ -1,10 +1,10 @@
 /** Compares `check` with one recording, Service by Service. */
-import type { CheckResult } from "../../../src/base/check/result.js";
-import { type Checks, manifestsOf } from "./checks.js";
-import { type Claim, claimsAbout, isHit } from "./claims.js";
-import { type Harm, type RecordedHarm, recordedHarm, withCallees } from "./recorded.js";
-import type { Recording } from "./recording.js";
-import { type Evidence, type Judgement, judgeWithoutTimings, judgeWithTimings } from "./verdicts.js";
+import type { CheckResult } from "../../../src/base/check/result.ts";
+import { type Checks, manifestsOf } from "./checks.ts";
+import { type Claim, claimsAbout, isHit } from "./claims.ts";
+import { type Harm, type RecordedHarm, recordedHarm, withCallees } from "./recorded.ts";
+import type { Recording } from "./recording.ts";
+import { type Evidence, type Judgement, judgeWithoutTimings, judgeWithTimings } from "./verdicts.ts";
 
 interface Comparison {
   /** Runs the checks, and returns a function that lists their claims about a Service. */

@@ -1,8 +1,8 @@
 /** Compares `check` with the requests on long-lived connections, for which only the end of the failures counts. */
-import type { Checks } from "./checks.js";
-import { claimsAbout, isHit } from "./claims.js";
-import type { Pair } from "./compare.js";
-import type { Recording } from "./recording.js";
+import type { Checks } from "./checks.ts";
+import { claimsAbout, isHit } from "./claims.ts";
+import type { Pair } from "./compare.ts";
+import type { Recording } from "./recording.ts";
 
 export const LONG_LIVED = "long-lived connections";
 

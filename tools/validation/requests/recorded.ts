@@ -1,5 +1,5 @@
 /** Sums up what an incident did to the requests on new connections to one Service. */
-import type { Recording, RequestRow } from "./recording.js";
+import type { Recording, RequestRow } from "./recording.ts";
 
 /** Failures this close to each other are one episode in truth.json. */
 const EPISODE_GAP_SECONDS = 5;

@@ -3,10 +3,10 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { z } from "zod";
-import { BadInput } from "../../../src/experiments/input/bad-input.js";
-import { placeOf } from "../../../src/kube/read/snapshot.js";
-import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
-import { findManifests } from "../../../src/scenario/init/manifests.js";
+import { BadInput } from "../../../src/experiments/input/bad-input.ts";
+import { placeOf } from "../../../src/kube/read/snapshot.ts";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
+import { findManifests } from "../../../src/scenario/init/manifests.ts";
 
 const STAND_INS_FILE = "stand-ins.json";
 const REQUEST_COLUMNS = "second,service,connection,clientZone,sent,refused,timeout,reset,http5xx";

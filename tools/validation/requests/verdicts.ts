@@ -1,6 +1,6 @@
 /** Decides whether the claims of `check` about a Service agree with its recorded requests. */
-import type { Claim } from "./claims.js";
-import type { Harm, RecordedHarm } from "./recorded.js";
+import type { Claim } from "./claims.ts";
+import type { Harm, RecordedHarm } from "./recorded.ts";
 
 // The tolerances are those of the recordings' README.
 const TOLERANCE_SECONDS = 15;

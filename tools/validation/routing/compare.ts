@@ -1,9 +1,9 @@
 /** Compares a recording with the simulator. docs/validation/routing.md lists the main tolerances. */
 import { median } from "d3-array";
-import { MILLISECOND } from "../../../src/base/units/time.js";
-import type { Outcome, RecordedRouting, Recording, Trial } from "./recording.js";
-import { LATENCY_WINDOW_US, replay } from "./replay.js";
-import { connectionGapMs, reroutingTimesMs } from "./scenario.js";
+import { MILLISECOND } from "../../../src/base/units/time.ts";
+import type { Outcome, RecordedRouting, Recording, Trial } from "./recording.ts";
+import { LATENCY_WINDOW_US, replay } from "./replay.ts";
+import { connectionGapMs, reroutingTimesMs } from "./scenario.ts";
 
 export const CHECK_KINDS = {
   exact: "exact outcomes",

@@ -5,13 +5,13 @@
  */
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
-import { EXIT } from "../../../src/app/cli/exit.js";
-import { tableLines } from "../../../src/base/text-table.js";
-import { decodeText } from "../../../src/base/units/text.js";
-import { UnusableFile } from "../etcd/fields.js";
-import { filesIn } from "../json-files.js";
-import { CHECK_KINDS, type Check, checkRecording, missesOf } from "./compare.js";
-import { readRecording } from "./recording.js";
+import { EXIT } from "../../../src/app/cli/exit.ts";
+import { tableLines } from "../../../src/base/text-table.ts";
+import { decodeText } from "../../../src/base/units/text.ts";
+import { UnusableFile } from "../etcd/fields.ts";
+import { filesIn } from "../json-files.ts";
+import { CHECK_KINDS, type Check, checkRecording, missesOf } from "./compare.ts";
+import { readRecording } from "./recording.ts";
 
 const USAGE = `Usage: npm run validate:routing -- PATH... [--all]
 

@@ -1,5 +1,5 @@
 /** Reads a recording of a routed network. tools/recordings/routed-wan/README.md describes the format. */
-import { Fields } from "../etcd/fields.js";
+import { Fields } from "../etcd/fields.ts";
 
 const CARRIERS = { silent: "kept", carrier: "lost", "one-end": "lostAtOneEnd" } as const;
 

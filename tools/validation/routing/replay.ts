@@ -3,16 +3,16 @@
  * models of TCP and etcd as it does in any run. The recorder's clients run on further hosts of those models.
  */
 import { median } from "d3-array";
-import { MILLISECOND, type Micros, SECOND } from "../../../src/base/units/time.js";
-import { pathCopier } from "../../../src/cluster/etcd/host-paths.js";
-import { type ClientRecord, targetOf } from "../../../src/etcd/clients/client-record.js";
-import { OpenLoopWriter, SequentialReader } from "../../../src/etcd/clients/workloads.js";
-import { MEASURED_COSTS } from "../../../src/etcd/defaults.js";
-import { ETCD_MODEL_DEFAULTS, type EtcdModel, raftId } from "../../../src/etcd/model.js";
-import { EtcdSimulation } from "../../../src/etcd/simulation.js";
-import type { Socket, SocketOwner } from "../../../src/etcd/tcp/types.js";
-import type { Outcome, Phase, Recording, Trial } from "./recording.js";
-import { clusterOfTrial, endsOf, repairMs, trialLengthMs } from "./scenario.js";
+import { MILLISECOND, type Micros, SECOND } from "../../../src/base/units/time.ts";
+import { pathCopier } from "../../../src/cluster/etcd/host-paths.ts";
+import { type ClientRecord, targetOf } from "../../../src/etcd/clients/client-record.ts";
+import { OpenLoopWriter, SequentialReader } from "../../../src/etcd/clients/workloads.ts";
+import { MEASURED_COSTS } from "../../../src/etcd/defaults.ts";
+import { ETCD_MODEL_DEFAULTS, type EtcdModel, raftId } from "../../../src/etcd/model.ts";
+import { EtcdSimulation } from "../../../src/etcd/simulation.ts";
+import type { Socket, SocketOwner } from "../../../src/etcd/tcp/types.ts";
+import type { Outcome, Phase, Recording, Trial } from "./recording.ts";
+import { clusterOfTrial, endsOf, repairMs, trialLengthMs } from "./scenario.ts";
 
 const LEADER_MOVES_US = 8 * SECOND;
 const CLIENTS_START_US = 12 * SECOND;

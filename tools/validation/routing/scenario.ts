@@ -1,14 +1,14 @@
 /** Turns a recording into scenario files, and observes the network of the simulated cluster. */
-import { present } from "../../../src/base/assert.js";
-import { MILLISECOND, type Micros } from "../../../src/base/units/time.js";
-import { Cluster } from "../../../src/cluster/cluster.js";
-import { RandomStreams } from "../../../src/engine/random.js";
-import { formatProblem } from "../../../src/kube/read/problems.js";
-import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
-import { registryWith } from "../../../src/policies/registry.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { UnusableFile } from "../etcd/fields.js";
-import type { RecordedRouting, Recording, Trial } from "./recording.js";
+import { present } from "../../../src/base/assert.ts";
+import { MILLISECOND, type Micros } from "../../../src/base/units/time.ts";
+import { Cluster } from "../../../src/cluster/cluster.ts";
+import { RandomStreams } from "../../../src/engine/random.ts";
+import { formatProblem } from "../../../src/kube/read/problems.ts";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
+import { registryWith } from "../../../src/policies/registry.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import { UnusableFile } from "../etcd/fields.ts";
+import type { RecordedRouting, Recording, Trial } from "./recording.ts";
 
 const SAMPLES = 200;
 /** Longer than TCP's back-off after a rerouting, and than the routers need to use a repaired link. */

@@ -9,8 +9,8 @@ import {
   KUBERNETES_VERSION_EXPECTED,
   type KubernetesVersion,
   parseKubernetesVersion,
-} from "../../../src/kube/api/version.js";
-import { isObject, type Json, UnreadableRecording } from "../decisions/recording.js";
+} from "../../../src/kube/api/version.ts";
+import { isObject, type Json, UnreadableRecording } from "../decisions/recording.ts";
 
 /** The `kind` of these files. */
 export const RUNNING_SCHEDULER = "SchedulerRecording";

@@ -4,23 +4,23 @@
  */
 
 import { sum } from "d3-array";
-import type { KubernetesObject } from "../../../src/kube/api/objects.js";
-import type { KubernetesVersion } from "../../../src/kube/api/version.js";
-import { readManifests } from "../../../src/kube/read/manifests.js";
-import { formatProblem, Problems } from "../../../src/kube/read/problems.js";
-import { keyOfInfo, PlacementCluster } from "../../../src/placement/cluster.js";
-import { topOfHeap } from "../../../src/policies/framework/node-heap.js";
-import type { ProfileSpec } from "../../../src/policies/framework/profile-spec.js";
-import { type DryRun, leastHarmful } from "../../../src/policies/kubernetes/default-preemption.js";
-import { registryWith } from "../../../src/policies/registry.js";
-import { readSchedulerConfiguration } from "../../../src/scenario/scheduler-configuration.js";
-import { Explainer, type Explanation } from "../../../src/snapshot/explain.js";
-import { Differences } from "../decisions/differences.js";
-import { watchedPreemption } from "../decisions/dry-runs.js";
-import { type Json, UnreadableRecording } from "../decisions/recording.js";
-import type { RecordedAttempt, RecordedEvent, RunningRecording } from "./recording.js";
-import { compareRequeues } from "./requeues.js";
-import { withoutTaintNames } from "./wording.js";
+import type { KubernetesObject } from "../../../src/kube/api/objects.ts";
+import type { KubernetesVersion } from "../../../src/kube/api/version.ts";
+import { readManifests } from "../../../src/kube/read/manifests.ts";
+import { formatProblem, Problems } from "../../../src/kube/read/problems.ts";
+import { keyOfInfo, PlacementCluster } from "../../../src/placement/cluster.ts";
+import { topOfHeap } from "../../../src/policies/framework/node-heap.ts";
+import type { ProfileSpec } from "../../../src/policies/framework/profile-spec.ts";
+import { type DryRun, leastHarmful } from "../../../src/policies/kubernetes/default-preemption.ts";
+import { registryWith } from "../../../src/policies/registry.ts";
+import { readSchedulerConfiguration } from "../../../src/scenario/scheduler-configuration.ts";
+import { Explainer, type Explanation } from "../../../src/snapshot/explain.ts";
+import { Differences } from "../decisions/differences.ts";
+import { watchedPreemption } from "../decisions/dry-runs.ts";
+import { type Json, UnreadableRecording } from "../decisions/recording.ts";
+import type { RecordedAttempt, RecordedEvent, RunningRecording } from "./recording.ts";
+import { compareRequeues } from "./requeues.ts";
+import { withoutTaintNames } from "./wording.ts";
 
 /**
  * Replays all test cases of a recording and returns the differences. Steps are numbered consecutively across

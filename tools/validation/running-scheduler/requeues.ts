@@ -3,16 +3,16 @@
  * kube-scheduler did after each recorded change.
  */
 
-import type { Node } from "../../../src/kube/api/nodes.js";
-import type { KubernetesObject } from "../../../src/kube/api/objects.js";
-import type { Pod } from "../../../src/kube/api/pods.js";
-import { type PlacementCluster, podKey } from "../../../src/placement/cluster.js";
-import type { EventNode, QueueEvent } from "../../../src/policies/framework/cluster-events.js";
-import { compileNode } from "../../../src/policies/framework/node.js";
-import { isTaintEvent } from "../../../src/policies/framework/node-taints.js";
-import type { PodInfo } from "../../../src/policies/framework/pod-info.js";
-import type { Differences } from "../decisions/differences.js";
-import type { RecordedEvent } from "./recording.js";
+import type { Node } from "../../../src/kube/api/nodes.ts";
+import type { KubernetesObject } from "../../../src/kube/api/objects.ts";
+import type { Pod } from "../../../src/kube/api/pods.ts";
+import { type PlacementCluster, podKey } from "../../../src/placement/cluster.ts";
+import type { EventNode, QueueEvent } from "../../../src/policies/framework/cluster-events.ts";
+import { compileNode } from "../../../src/policies/framework/node.ts";
+import { isTaintEvent } from "../../../src/policies/framework/node-taints.ts";
+import type { PodInfo } from "../../../src/policies/framework/pod-info.ts";
+import type { Differences } from "../decisions/differences.ts";
+import type { RecordedEvent } from "./recording.ts";
 
 /** Maps kube-scheduler's names of node update events to the simulator's. */
 const NODE_UPDATES = {

@@ -1,4 +1,4 @@
-import { failureParts } from "../../../src/base/metrics/reasons-from-messages.js";
+import { failureParts } from "../../../src/base/metrics/reasons-from-messages.ts";
 
 /** Normalises messages that differ between patch releases of Kubernetes v1.34. */
 

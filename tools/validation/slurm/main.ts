@@ -16,8 +16,8 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { SlurmCluster } from "./cluster.js";
-import { HELD_SHARD, HOLD_FILE, PAUSED_FILE, RESULTS_FOLDER, SHARD_COUNT, STUDY_FILES } from "./study.js";
+import { SlurmCluster } from "./cluster.ts";
+import { HELD_SHARD, HOLD_FILE, PAUSED_FILE, RESULTS_FOLDER, SHARD_COUNT, STUDY_FILES } from "./study.ts";
 
 const COMMAND = resolve("dist/cli/main.js");
 

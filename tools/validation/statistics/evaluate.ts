@@ -5,7 +5,7 @@ import {
   QUEUE_MEAN,
   QUEUE_REPLICATIONS,
   type TrialCounts,
-} from "./trials.js";
+} from "./trials.ts";
 
 export interface RateCheck {
   readonly passed: boolean;

@@ -6,12 +6,12 @@
  */
 import { availableParallelism } from "node:os";
 import { Command, CommanderError } from "commander";
-import { EXIT } from "../../../src/app/cli/exit.js";
-import { wholeNumber } from "../../../src/app/cli/options.js";
-import { processTerminal, type Terminal } from "../../../src/app/cli/terminal.js";
-import { runJobs } from "../../../src/experiments/runner/pool.js";
-import { evaluateTrials } from "./evaluate.js";
-import type { TrialBatch, TrialCounts } from "./trials.js";
+import { EXIT } from "../../../src/app/cli/exit.ts";
+import { wholeNumber } from "../../../src/app/cli/options.ts";
+import { processTerminal, type Terminal } from "../../../src/app/cli/terminal.ts";
+import { runJobs } from "../../../src/experiments/runner/pool.ts";
+import { evaluateTrials } from "./evaluate.ts";
+import type { TrialBatch, TrialCounts } from "./trials.ts";
 
 const STUDIES = 1_000;
 const BATCH = 10;
@@ -45,7 +45,7 @@ async function main(args: readonly string[], terminal: Terminal): Promise<number
       common: null,
       jobs,
       order: [...jobs.keys()],
-      task: new URL("./task.js", import.meta.url).href,
+      task: new URL("./task.ts", import.meta.url).href,
       onOutcome: (index, outcome) => {
         if (outcome.status === "done") batches.set(index, outcome.result);
         else if (outcome.status === "failed") errors.push(outcome.error);

@@ -4,20 +4,20 @@
  * which should be found. Another simulates a queue whose mean length is given by a formula.
  */
 
-import { present } from "../../../src/base/assert.js";
-import { waitingProbability } from "../../../src/cluster/load/rules/waiting.js";
-import type { ScenarioModel } from "../../../src/cluster/model/model.js";
-import { simulate } from "../../../src/cluster/simulate.js";
-import type { StudyPlan } from "../../../src/experiments/execution/study-plan.js";
-import { testedDifference } from "../../../src/experiments/statistics/clearly-better.js";
-import { meanInterval } from "../../../src/experiments/statistics/statistics.js";
-import { StudySummariser } from "../../../src/experiments/statistics/study-summary.js";
-import type { FileSource } from "../../../src/kube/read/files.js";
-import type { PluginFactory } from "../../../src/policies/framework/plugin.js";
-import { podNumber } from "../../../src/policies/framework/pod-number.js";
-import { definePolicy } from "../../../src/policies/policy.js";
-import { registryWith } from "../../../src/policies/registry.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
+import { present } from "../../../src/base/assert.ts";
+import { waitingProbability } from "../../../src/cluster/load/rules/waiting.ts";
+import type { ScenarioModel } from "../../../src/cluster/model/model.ts";
+import { simulate } from "../../../src/cluster/simulate.ts";
+import type { StudyPlan } from "../../../src/experiments/execution/study-plan.ts";
+import { testedDifference } from "../../../src/experiments/statistics/clearly-better.ts";
+import { meanInterval } from "../../../src/experiments/statistics/statistics.ts";
+import { StudySummariser } from "../../../src/experiments/statistics/study-summary.ts";
+import type { FileSource } from "../../../src/kube/read/files.ts";
+import type { PluginFactory } from "../../../src/policies/framework/plugin.ts";
+import { podNumber } from "../../../src/policies/framework/pod-number.ts";
+import { definePolicy } from "../../../src/policies/policy.ts";
+import { registryWith } from "../../../src/policies/registry.ts";
+import { loadScenario } from "../../../src/scenario/compile/compile.ts";
 
 /** The totals of a batch of studies. */
 export interface TrialCounts {

@@ -1,11 +1,11 @@
 /** `seatrial addresses`: the capacity and usage of a scenario's IP address ranges. */
 import type { Command } from "commander";
-import { addressLines } from "../../../report/terminal/addresses.js";
-import { addressUsage } from "../../../snapshot/queries/addresses.js";
-import { EXIT } from "../exit.js";
-import { clusterOption } from "../options.js";
-import type { Run } from "../program.js";
-import type { Terminal } from "../terminal.js";
+import { addressLines } from "../../../report/terminal/addresses.ts";
+import { addressUsage } from "../../../snapshot/queries/addresses.ts";
+import { EXIT } from "../exit.ts";
+import { clusterOption } from "../options.ts";
+import type { Run } from "../program.ts";
+import type { Terminal } from "../terminal.ts";
 
 const EXAMPLES = `
 The ranges come from spec.network.addresses, for example:

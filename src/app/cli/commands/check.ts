@@ -1,10 +1,10 @@
 /** `seatrial check`: finds what would take a Service down, and fails a pipeline if there is such a weakness. */
 import { type Command, Option } from "commander";
-import { FAIL_ON, type FailOn } from "../../../base/check/review.js";
-import type { SourceOptions } from "../../../check/open-environments.js";
-import { keepingWorkers } from "../../../experiments/runner/idle-workers.js";
-import type { CheckManifestsOptions } from "../../experiments/check.js";
-import type { CheckFormat } from "../../experiments/check-folder.js";
+import { FAIL_ON, type FailOn } from "../../../base/check/review.ts";
+import type { SourceOptions } from "../../../check/open-environments.ts";
+import { keepingWorkers } from "../../../experiments/runner/idle-workers.ts";
+import type { CheckManifestsOptions } from "../../experiments/check.ts";
+import type { CheckFormat } from "../../experiments/check-folder.ts";
 import {
   addWorkerOptions,
   collect,
@@ -12,9 +12,9 @@ import {
   openOption,
   strictOption,
   type WorkerOptions,
-} from "../options.js";
-import type { Run } from "../program.js";
-import type { Terminal } from "../terminal.js";
+} from "../options.ts";
+import type { Run } from "../program.ts";
+import type { Terminal } from "../terminal.ts";
 
 const EXAMPLES = `
 Examples:
@@ -167,8 +167,8 @@ function addSourceOptions(command: Command): void {
 /** The modules of the check are imported dynamically, because the help and the other commands do not need them. */
 async function start(paths: readonly string[], options: Options, terminal: Terminal): Promise<number> {
   const check = options.watch
-    ? (await import("../watch.js")).watchAndShow
-    : (await import("../check.js")).checkAndShow;
+    ? (await import("../watch.ts")).watchAndShow
+    : (await import("../check.ts")).checkAndShow;
   // Each round of the search for fixes is a set of jobs, and would otherwise start its own workers.
   return keepingWorkers(() => check(paths, options, terminal));
 }

@@ -3,11 +3,11 @@
  * scenarios, it instead compares their cluster layouts under each failure.
  */
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { withEarlyWorkers } from "../../../experiments/runner/pool.js";
-import { addRunOptions, collect, parseFraction, poolOf, type RunOptions, wholeNumber } from "../options.js";
-import type { Run } from "../program.js";
-import { drainedOption, surviveOption } from "../survive-option.js";
-import type { Terminal } from "../terminal.js";
+import { withEarlyWorkers } from "../../../experiments/runner/pool.ts";
+import { addRunOptions, collect, parseFraction, poolOf, type RunOptions, wholeNumber } from "../options.ts";
+import type { Run } from "../program.ts";
+import { drainedOption, surviveOption } from "../survive-option.ts";
+import type { Terminal } from "../terminal.ts";
 
 const EXAMPLES = `
 Examples:
@@ -107,14 +107,14 @@ function parsePrecision(text: string): number {
  */
 async function compare(files: string[], options: Options, terminal: Terminal): Promise<number> {
   if (options.firstDifference !== undefined) {
-    const { showDivergence } = await import("../first-difference.js");
+    const { showDivergence } = await import("../first-difference.ts");
     return showDivergence(files, options, options.firstDifference, terminal);
   }
   return withEarlyWorkers(poolOf(options), async (expectRuns) => {
     expectRuns(1);
     const [{ openComparison }, { runAndShow }] = await Promise.all([
-      import("../../experiments/open.js"),
-      import("../experiment.js"),
+      import("../../experiments/open.ts"),
+      import("../experiment.ts"),
     ]);
     return runAndShow(() => openComparison(files, { ...options, expectRuns }), options, terminal);
   });

@@ -1,8 +1,8 @@
 /** `seatrial completion`: prints a script that makes a shell ask Seatrial for the completions of a command line. */
 import { Argument, type Command } from "commander";
-import { COMPLETE_COMMAND } from "../completion.js";
-import { EXIT } from "../exit.js";
-import type { Run } from "../program.js";
+import { COMPLETE_COMMAND } from "../completion.ts";
+import { EXIT } from "../exit.ts";
+import type { Run } from "../program.ts";
 
 const SCRIPTS = {
   bash: `_seatrial() {

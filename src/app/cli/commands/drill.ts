@@ -2,32 +2,32 @@
 
 import { join } from "node:path";
 import type { Command } from "commander";
-import { fails } from "../../../assessment/label.js";
-import { withProgram } from "../../../base/command-line.js";
-import { withDisplayNames } from "../../../base/display-names.js";
-import { CALIBRATED_FILE } from "../../../drill/calibrated-file.js";
-import type { DrillComparison } from "../../../drill/types.js";
-import { BadInput } from "../../../experiments/input/bad-input.js";
+import { fails } from "../../../assessment/label.ts";
+import { withProgram } from "../../../base/command-line.ts";
+import { withDisplayNames } from "../../../base/display-names.ts";
+import { CALIBRATED_FILE } from "../../../drill/calibrated-file.ts";
+import type { DrillComparison } from "../../../drill/types.ts";
+import { BadInput } from "../../../experiments/input/bad-input.ts";
 import {
   STAGES_FILE,
   stagesTable,
   unexplainedTexts,
   unreproducedTexts,
-} from "../../../report/drill/comparison.js";
-import { RECORD_PAGE } from "../../../report/drill/record-html.js";
-import { SHEET_FILE } from "../../../report/drill/sheet.js";
-import { SHEET_PAGE } from "../../../report/drill/sheet-html.js";
-import type { Headline } from "../../../report/summary/types.js";
-import { comparisonLines, sheetLines } from "../../../report/terminal/drill.js";
-import { commandLines } from "../../../report/terminal/wrap.js";
+} from "../../../report/drill/comparison.ts";
+import { RECORD_PAGE } from "../../../report/drill/record-html.ts";
+import { SHEET_FILE } from "../../../report/drill/sheet.ts";
+import { SHEET_PAGE } from "../../../report/drill/sheet-html.ts";
+import type { Headline } from "../../../report/summary/types.ts";
+import { comparisonLines, sheetLines } from "../../../report/terminal/drill.ts";
+import { commandLines } from "../../../report/terminal/wrap.ts";
 import {
   compareDrill,
   DRILL_RUNS,
   DRILL_RUNS_MAX,
   type DrillOptions,
   writeSheet,
-} from "../../experiments/drill.js";
-import { EXIT } from "../exit.js";
+} from "../../experiments/drill.ts";
+import { EXIT } from "../exit.ts";
 import {
   addEncodingOption,
   addWorkerOptions,
@@ -35,10 +35,10 @@ import {
   poolOf,
   type WorkerOptions,
   wholeNumber,
-} from "../options.js";
-import type { Run } from "../program.js";
-import { withProgress } from "../progress.js";
-import { commandFor, type Terminal, warningsTo } from "../terminal.js";
+} from "../options.ts";
+import type { Run } from "../program.ts";
+import { withProgress } from "../progress.ts";
+import { commandFor, type Terminal, warningsTo } from "../terminal.ts";
 
 type Options = DrillOptions & WorkerOptions & OutputOptions;
 

@@ -1,8 +1,8 @@
 /** `seatrial etcd` simulates the variants of an EtcdStudy and prints their results side by side. */
 import type { Command } from "commander";
-import type { EtcdStudyOptions } from "../../../experiments/input/open-etcd-study.js";
-import { openEtcdExperiment } from "../../experiments/etcd.js";
-import { runAndShow } from "../experiment.js";
+import type { EtcdStudyOptions } from "../../../experiments/input/open-etcd-study.ts";
+import { openEtcdExperiment } from "../../experiments/etcd.ts";
+import { runAndShow } from "../experiment.ts";
 import {
   addExecutionOptions,
   addWorkerOptions,
@@ -10,8 +10,8 @@ import {
   positiveDuration,
   REPLICATIONS_MAX,
   wholeNumber,
-} from "../options.js";
-import type { Run } from "../program.js";
+} from "../options.ts";
+import type { Run } from "../program.ts";
 
 const EXAMPLES = `
 Examples:

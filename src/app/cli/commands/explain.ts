@@ -4,14 +4,14 @@
  */
 
 import type { Command } from "commander";
-import { explainedSnapshotText, explanationsJson } from "../../../report/terminal/explanations.js";
-import { type ExplainQuery, explainSnapshot } from "../../../snapshot/queries/explain-snapshot.js";
-import { withRenderedScenario } from "../../../snapshot/queries/open-snapshot.js";
-import { EXIT } from "../exit.js";
-import { positiveDuration } from "../options.js";
-import type { Run } from "../program.js";
-import { addAutoscalerOptions, addChangeOptions } from "../snapshot-options.js";
-import { type Terminal, warningsTo } from "../terminal.js";
+import { explainedSnapshotText, explanationsJson } from "../../../report/terminal/explanations.ts";
+import { type ExplainQuery, explainSnapshot } from "../../../snapshot/queries/explain-snapshot.ts";
+import { withRenderedScenario } from "../../../snapshot/queries/open-snapshot.ts";
+import { EXIT } from "../exit.ts";
+import { positiveDuration } from "../options.ts";
+import type { Run } from "../program.ts";
+import { addAutoscalerOptions, addChangeOptions } from "../snapshot-options.ts";
+import { type Terminal, warningsTo } from "../terminal.ts";
 
 const EXAMPLES = `
 To take a snapshot:

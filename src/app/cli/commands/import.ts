@@ -1,20 +1,20 @@
 /** `seatrial import`: converts a cluster snapshot or a published trace to a scenario folder. */
 
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { counted } from "../../../base/text-table.js";
-import { milliValue, parseQuantity, wholeValue } from "../../../base/units/quantity.js";
-import { importOpenb, type OpenbImportOptions } from "../../../experiments/import/openb.js";
-import { importSnapshot, type SnapshotImportOptions } from "../../../experiments/import/snapshot.js";
-import { DEFAULT_MACHINE } from "../../../experiments/import/task-table.js";
-import { importTrace, type TraceImportOptions } from "../../../experiments/import/trace.js";
-import type { ImportedScenario } from "../../../experiments/import/write-scenario.js";
-import { modelledResources } from "../../../kube/read/resources.js";
-import type { TraceFormat } from "../../../kube/traces/format.js";
-import { TRACE_FORMATS } from "../../../kube/traces/formats.js";
-import { EXIT } from "../exit.js";
-import { parseFraction, positiveDuration, wholeNumber } from "../options.js";
-import type { Run } from "../program.js";
-import { commandFor, type Terminal, warningsTo } from "../terminal.js";
+import { counted } from "../../../base/text-table.ts";
+import { milliValue, parseQuantity, wholeValue } from "../../../base/units/quantity.ts";
+import { importOpenb, type OpenbImportOptions } from "../../../experiments/import/openb.ts";
+import { importSnapshot, type SnapshotImportOptions } from "../../../experiments/import/snapshot.ts";
+import { DEFAULT_MACHINE } from "../../../experiments/import/task-table.ts";
+import { importTrace, type TraceImportOptions } from "../../../experiments/import/trace.ts";
+import type { ImportedScenario } from "../../../experiments/import/write-scenario.ts";
+import { modelledResources } from "../../../kube/read/resources.ts";
+import type { TraceFormat } from "../../../kube/traces/format.ts";
+import { TRACE_FORMATS } from "../../../kube/traces/formats.ts";
+import { EXIT } from "../exit.ts";
+import { parseFraction, positiveDuration, wholeNumber } from "../options.ts";
+import type { Run } from "../program.ts";
+import { commandFor, type Terminal, warningsTo } from "../terminal.ts";
 
 const EXAMPLES = `
 Examples:

@@ -2,14 +2,14 @@
 
 import { basename } from "node:path";
 import type { Command } from "commander";
-import { displayed, withDisplayNames } from "../../../base/display-names.js";
-import { counted } from "../../../base/text-table.js";
-import { DAMAGED_DATA } from "../../../scenario/init/study/damaged-data.js";
-import { type InitOptions, initScenario } from "../../experiments/init/init.js";
-import { EXIT } from "../exit.js";
-import { addEncodingOption, addWorkerOptions, collect, strictOption } from "../options.js";
-import type { Run } from "../program.js";
-import { commandFor, type Terminal, warningsTo } from "../terminal.js";
+import { displayed, withDisplayNames } from "../../../base/display-names.ts";
+import { counted } from "../../../base/text-table.ts";
+import { DAMAGED_DATA } from "../../../scenario/init/study/damaged-data.ts";
+import { type InitOptions, initScenario } from "../../experiments/init/init.ts";
+import { EXIT } from "../exit.ts";
+import { addEncodingOption, addWorkerOptions, collect, strictOption } from "../options.ts";
+import type { Run } from "../program.ts";
+import { commandFor, type Terminal, warningsTo } from "../terminal.ts";
 
 const EXAMPLES = `
 Examples:

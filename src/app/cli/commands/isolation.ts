@@ -4,15 +4,15 @@
  */
 
 import type { Command } from "commander";
-import { writeFiles } from "../../../experiments/input/files.js";
-import { auditLines } from "../../../report/terminal/isolation-audit.js";
-import { type AuditQuery, auditIsolation, violatesRequiredRule } from "../../../snapshot/isolation/audit.js";
-import { exportIsolation, type IsolationExportOptions } from "../../../snapshot/isolation/export.js";
-import { withRenderedScenario } from "../../../snapshot/queries/open-snapshot.js";
-import { EXIT } from "../exit.js";
-import { clusterOption } from "../options.js";
-import type { Run } from "../program.js";
-import { type Terminal, warningsTo } from "../terminal.js";
+import { writeFiles } from "../../../experiments/input/files.ts";
+import { auditLines } from "../../../report/terminal/isolation-audit.ts";
+import { type AuditQuery, auditIsolation, violatesRequiredRule } from "../../../snapshot/isolation/audit.ts";
+import { exportIsolation, type IsolationExportOptions } from "../../../snapshot/isolation/export.ts";
+import { withRenderedScenario } from "../../../snapshot/queries/open-snapshot.ts";
+import { EXIT } from "../exit.ts";
+import { clusterOption } from "../options.ts";
+import type { Run } from "../program.ts";
+import { type Terminal, warningsTo } from "../terminal.ts";
 
 const EXAMPLES = `
 Examples:

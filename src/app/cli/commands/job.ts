@@ -1,9 +1,9 @@
 /** `seatrial job`: prints a batch job that runs an experiment on many machines. */
 import { type Command, Option } from "commander";
-import { type ClusterJobOptions, clusterJob } from "../../experiments/cluster-job.js";
-import { EXIT } from "../exit.js";
-import { wholeNumber } from "../options.js";
-import type { Run } from "../program.js";
+import { type ClusterJobOptions, clusterJob } from "../../experiments/cluster-job.ts";
+import { EXIT } from "../exit.ts";
+import { wholeNumber } from "../options.ts";
+import type { Run } from "../program.ts";
 
 const EXAMPLES = `
 Examples:

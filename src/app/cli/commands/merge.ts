@@ -1,9 +1,9 @@
 /** `seatrial merge`: combines the shards of an experiment. */
 import type { Command } from "commander";
-import { mergeShards } from "../../experiments/merge.js";
-import { show } from "../experiment.js";
-import { DETAILS_HELP, failOnRiskOption, type OutputOptions, openOption } from "../options.js";
-import type { Run } from "../program.js";
+import { mergeShards } from "../../experiments/merge.ts";
+import { show } from "../experiment.ts";
+import { DETAILS_HELP, failOnRiskOption, type OutputOptions, openOption } from "../options.ts";
+import type { Run } from "../program.ts";
 
 const EXAMPLES = `
 Examples:

@@ -3,12 +3,12 @@
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { planFails } from "../../../assessment/exit-code.js";
-import { displayed, withDisplayNames } from "../../../base/display-names.js";
-import { MONTHS_MAX } from "../../../capacity/months/projection.js";
-import { type PlanHooks, type PlanOptions, PlanStopped } from "../../../capacity/plan-options.js";
-import { planAnswer } from "../../../report/plan/answer.js";
-import { REPORT_FILE } from "../../../report/report-file-name.js";
+import { planFails } from "../../../assessment/exit-code.ts";
+import { displayed, withDisplayNames } from "../../../base/display-names.ts";
+import { MONTHS_MAX } from "../../../capacity/months/projection.ts";
+import { type PlanHooks, type PlanOptions, PlanStopped } from "../../../capacity/plan-options.ts";
+import { planAnswer } from "../../../report/plan/answer.ts";
+import { REPORT_FILE } from "../../../report/report-file-name.ts";
 import {
   bestSoFarLine,
   evaluationLine,
@@ -17,13 +17,13 @@ import {
   planLines,
   rangeLines,
   searchHeading,
-} from "../../../report/terminal/plan.js";
-import { planCapacity, planJson } from "../../experiments/plan.js";
-import { EXIT } from "../exit.js";
-import { soFarLine } from "../experiment.js";
-import { reportFailures } from "../failed-runs.js";
-import { interruptible } from "../interrupt.js";
-import { openReport } from "../open-page.js";
+} from "../../../report/terminal/plan.ts";
+import { planCapacity, planJson } from "../../experiments/plan.ts";
+import { EXIT } from "../exit.ts";
+import { soFarLine } from "../experiment.ts";
+import { reportFailures } from "../failed-runs.ts";
+import { interruptible } from "../interrupt.ts";
+import { openReport } from "../open-page.ts";
 import {
   addEncodingOption,
   addStudyOptions,
@@ -34,13 +34,13 @@ import {
   poolOf,
   type StudyOptions,
   wholeNumber,
-} from "../options.js";
-import { planProgress } from "../plan-progress.js";
-import type { Run } from "../program.js";
-import { withProgress } from "../progress.js";
-import { quietPeriod } from "../quiet-period.js";
-import { drainedOption, surviveOption } from "../survive-option.js";
-import type { Terminal } from "../terminal.js";
+} from "../options.ts";
+import { planProgress } from "../plan-progress.ts";
+import type { Run } from "../program.ts";
+import { withProgress } from "../progress.ts";
+import { quietPeriod } from "../quiet-period.ts";
+import { drainedOption, surviveOption } from "../survive-option.ts";
+import type { Terminal } from "../terminal.ts";
 
 const EXAMPLES = `
 For one pool, each node count is evaluated against the scenario's objectives
@@ -311,8 +311,8 @@ async function planLayouts(
   terminal: Terminal,
 ): Promise<number> {
   const [{ designJson, planDesign }, { chosenLines, designLines }] = await Promise.all([
-    import("../../experiments/plan-design.js"),
-    import("../../../report/terminal/designs.js"),
+    import("../../experiments/plan-design.ts"),
+    import("../../../report/terminal/designs.ts"),
   ]);
   let printedCount = 0;
   const found = await planDesign(file, options, {

@@ -1,10 +1,10 @@
 /** `seatrial policies`: lists the built-in policies. */
 import type { Command } from "commander";
-import { listLines } from "../../../base/text-table.js";
-import { POLICY_REGISTRY } from "../../../policies/registry.js";
-import { DEFAULT_POLICY } from "../../../scenario/compile/policies.js";
-import { EXIT } from "../exit.js";
-import type { Run } from "../program.js";
+import { listLines } from "../../../base/text-table.ts";
+import { POLICY_REGISTRY } from "../../../policies/registry.ts";
+import { DEFAULT_POLICY } from "../../../scenario/compile/policies.ts";
+import { EXIT } from "../exit.ts";
+import type { Run } from "../program.ts";
 
 const EXAMPLES = `
 An entry with origin "research" is a complete policy: it uses the default

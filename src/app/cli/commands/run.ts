@@ -4,10 +4,10 @@
  */
 
 import { type Command, Option } from "commander";
-import { withEarlyWorkers } from "../../../experiments/runner/pool.js";
-import { addRunOptions, poolOf, type RunOptions, strictOption, wholeNumber } from "../options.js";
-import type { Run } from "../program.js";
-import type { Terminal } from "../terminal.js";
+import { withEarlyWorkers } from "../../../experiments/runner/pool.ts";
+import { addRunOptions, poolOf, type RunOptions, strictOption, wholeNumber } from "../options.ts";
+import type { Run } from "../program.ts";
+import type { Terminal } from "../terminal.ts";
 
 const EXAMPLES = `
 Examples:
@@ -92,8 +92,8 @@ function start(file: string, { policy, ...others }: Options, terminal: Terminal)
   return withEarlyWorkers(poolOf(options), async (expectRuns) => {
     expectRuns(1);
     const [{ openFile }, { runAndShow }] = await Promise.all([
-      import("../../experiments/open.js"),
-      import("../experiment.js"),
+      import("../../experiments/open.ts"),
+      import("../experiment.ts"),
     ]);
     const open = () => openFile(file, { ...options, defaultPolicies: "first", expectRuns });
     return runAndShow(open, options, terminal);

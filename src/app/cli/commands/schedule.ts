@@ -4,21 +4,21 @@
  */
 
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { headroomJson, headroomText } from "../../../report/terminal/headroom.js";
-import { placementText } from "../../../report/terminal/placement.js";
-import { withRenderedScenario } from "../../../snapshot/queries/open-snapshot.js";
-import { placementCsv, placementJson } from "../../../snapshot/queries/placement-data.js";
+import { headroomJson, headroomText } from "../../../report/terminal/headroom.ts";
+import { placementText } from "../../../report/terminal/placement.ts";
+import { withRenderedScenario } from "../../../snapshot/queries/open-snapshot.ts";
+import { placementCsv, placementJson } from "../../../snapshot/queries/placement-data.ts";
 import {
   fitIntoSnapshot,
   type ScheduledSnapshot,
   type ScheduleQuery,
   scheduleSnapshot,
-} from "../../../snapshot/queries/schedule-snapshot.js";
-import { EXIT } from "../exit.js";
-import { collect } from "../options.js";
-import type { Run } from "../program.js";
-import { addAutoscalerOptions, addChangeOptions } from "../snapshot-options.js";
-import { type Terminal, warningsTo } from "../terminal.js";
+} from "../../../snapshot/queries/schedule-snapshot.ts";
+import { EXIT } from "../exit.ts";
+import { collect } from "../options.ts";
+import type { Run } from "../program.ts";
+import { addAutoscalerOptions, addChangeOptions } from "../snapshot-options.ts";
+import { type Terminal, warningsTo } from "../terminal.ts";
 
 const EXAMPLES = `
 Examples:

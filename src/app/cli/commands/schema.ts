@@ -1,9 +1,9 @@
 /** `seatrial schema`: the file formats as JSON Schemas. */
 import { Argument, type Command } from "commander";
-import { checkJsonSchema } from "../../../check/config.js";
-import { etcdStudyJsonSchema, scenarioJsonSchema, studyJsonSchema } from "../../../scenario/json-schema.js";
-import { EXIT } from "../exit.js";
-import type { Run } from "../program.js";
+import { checkJsonSchema } from "../../../check/config.ts";
+import { etcdStudyJsonSchema, scenarioJsonSchema, studyJsonSchema } from "../../../scenario/json-schema.ts";
+import { EXIT } from "../exit.ts";
+import type { Run } from "../program.ts";
 
 const EXAMPLES = `
 Examples:

@@ -1,13 +1,13 @@
 /** `seatrial snapshot`: saves the objects of a running cluster in one file. */
 
 import type { Command } from "commander";
-import { counted } from "../../../base/text-table.js";
-import { type TakenSnapshot, takeSnapshot } from "../../../experiments/import/take-snapshot.js";
-import { EXIT } from "../exit.js";
-import { kubectlWith } from "../kubectl.js";
-import type { Run } from "../program.js";
-import type { Terminal } from "../terminal.js";
-import { commandFor } from "../terminal.js";
+import { counted } from "../../../base/text-table.ts";
+import { type TakenSnapshot, takeSnapshot } from "../../../experiments/import/take-snapshot.ts";
+import { EXIT } from "../exit.ts";
+import { kubectlWith } from "../kubectl.ts";
+import type { Run } from "../program.ts";
+import type { Terminal } from "../terminal.ts";
+import { commandFor } from "../terminal.ts";
 
 const EXAMPLES = `
 Examples:

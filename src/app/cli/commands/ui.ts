@@ -3,12 +3,12 @@ import { readFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Command } from "commander";
-import { packageFile } from "../../../base/package-files.js";
-import { writeFiles } from "../../../experiments/input/files.js";
-import { EXIT } from "../exit.js";
-import { openPage } from "../open-page.js";
-import type { Run } from "../program.js";
-import type { Terminal } from "../terminal.js";
+import { packageFile } from "../../../base/package-files.ts";
+import { writeFiles } from "../../../experiments/input/files.ts";
+import { EXIT } from "../exit.ts";
+import { openPage } from "../open-page.ts";
+import type { Run } from "../program.ts";
+import type { Terminal } from "../terminal.ts";
 
 const EXAMPLES = `
 Examples:

@@ -4,14 +4,14 @@
  */
 
 import type { Command } from "commander";
-import { problemRecord } from "../../../base/released-problems.js";
-import { counted } from "../../../base/text-table.js";
-import { formatProblem } from "../../../kube/read/problems.js";
-import { type ValidateOptions, validateFiles } from "../../experiments/validate.js";
-import { EXIT } from "../exit.js";
-import { kubernetesVersionOption, strictOption } from "../options.js";
-import type { Run } from "../program.js";
-import type { Terminal } from "../terminal.js";
+import { problemRecord } from "../../../base/released-problems.ts";
+import { counted } from "../../../base/text-table.ts";
+import { formatProblem } from "../../../kube/read/problems.ts";
+import { type ValidateOptions, validateFiles } from "../../experiments/validate.ts";
+import { EXIT } from "../exit.ts";
+import { kubernetesVersionOption, strictOption } from "../options.ts";
+import type { Run } from "../program.ts";
+import type { Terminal } from "../terminal.ts";
 
 const EXAMPLES = `
 The kind field decides how a file is read: as a Scenario, a Study, an EtcdStudy,

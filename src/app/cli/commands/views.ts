@@ -4,15 +4,15 @@
  */
 
 import type { Command } from "commander";
-import { present } from "../../../base/assert.js";
-import { compileAndValidate, openScenario } from "../../../experiments/input/open-scenario.js";
-import { formatProblem } from "../../../kube/read/problems.js";
-import { nodeViewLines } from "../../../report/terminal/node-views.js";
-import { nodeViews } from "../../../snapshot/queries/run-state.js";
-import { EXIT } from "../exit.js";
-import { wholeNumber } from "../options.js";
-import type { Run } from "../program.js";
-import type { Terminal } from "../terminal.js";
+import { present } from "../../../base/assert.ts";
+import { compileAndValidate, openScenario } from "../../../experiments/input/open-scenario.ts";
+import { formatProblem } from "../../../kube/read/problems.ts";
+import { nodeViewLines } from "../../../report/terminal/node-views.ts";
+import { nodeViews } from "../../../snapshot/queries/run-state.ts";
+import { EXIT } from "../exit.ts";
+import { wholeNumber } from "../options.ts";
+import type { Run } from "../program.ts";
+import type { Terminal } from "../terminal.ts";
 
 const EXAMPLES = `
 Examples:

@@ -4,12 +4,12 @@
  */
 
 import type { Command } from "commander";
-import { reasonSentence } from "../../../report/summary/reason-text.js";
-import { searchWorstCase } from "../../experiments/worst.js";
-import { EXIT } from "../exit.js";
-import { addStudyOptions, poolOf, type StudyOptions, wholeNumber } from "../options.js";
-import type { Run } from "../program.js";
-import { commandFor, type Terminal } from "../terminal.js";
+import { reasonSentence } from "../../../report/summary/reason-text.ts";
+import { searchWorstCase } from "../../experiments/worst.ts";
+import { EXIT } from "../exit.ts";
+import { addStudyOptions, poolOf, type StudyOptions, wholeNumber } from "../options.ts";
+import type { Run } from "../program.ts";
+import { commandFor, type Terminal } from "../terminal.ts";
 
 interface Options extends StudyOptions {
   readonly tries: number;

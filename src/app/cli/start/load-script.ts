@@ -12,7 +12,7 @@ import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 import { Script } from "node:vm";
 import { crc32 } from "node:zlib";
-import { importModule } from "../../../base/import-module.js";
+import { importModule } from "../../../base/import-module.ts";
 
 const CHECKSUM_BYTES = 4;
 

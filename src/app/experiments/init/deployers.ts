@@ -9,11 +9,11 @@
  * gets the entry `{ manifests: argocd/web-prod.yaml }`.
  */
 import { posix } from "node:path";
-import { PRODUCTION } from "../../../base/check/production-name.js";
-import { listText } from "../../../base/words.js";
-import { unknownValue, type Warn } from "../../../experiments/input/bad-input.js";
-import type { YamlDocument } from "../../../kube/read/yaml-document.js";
-import { textAt } from "../../../repository/deployers/context.js";
+import { PRODUCTION } from "../../../base/check/production-name.ts";
+import { listText } from "../../../base/words.ts";
+import { unknownValue, type Warn } from "../../../experiments/input/bad-input.ts";
+import type { YamlDocument } from "../../../kube/read/yaml-document.ts";
+import { textAt } from "../../../repository/deployers/context.ts";
 import {
   type DeployedRelease,
   Deployments,
@@ -24,15 +24,15 @@ import {
   isSameSource,
   lastValuesOf,
   usesValues,
-} from "../../../repository/deployments.js";
-import { scanForScenario } from "../../../repository/discovery/scenario-search.js";
-import { hasOtherStage, isOtherStage } from "../../../repository/discovery/stages.js";
-import { isSamePath } from "../../../repository/discovery/walk.js";
-import { sourceFolder } from "../../../repository/environments.js";
-import type { RenderedRepository } from "../../../repository/repository.js";
-import type { Release } from "../../../repository/types.js";
-import type { Guess } from "../../../scenario/init/part.js";
-import { otherStageOf, SOURCES_FIELD, severalEnvironments } from "./environments.js";
+} from "../../../repository/deployments.ts";
+import { scanForScenario } from "../../../repository/discovery/scenario-search.ts";
+import { hasOtherStage, isOtherStage } from "../../../repository/discovery/stages.ts";
+import { isSamePath } from "../../../repository/discovery/walk.ts";
+import { sourceFolder } from "../../../repository/environments.ts";
+import type { RenderedRepository } from "../../../repository/repository.ts";
+import type { Release } from "../../../repository/types.ts";
+import type { Guess } from "../../../scenario/init/part.ts";
+import { otherStageOf, SOURCES_FIELD, severalEnvironments } from "./environments.ts";
 
 export interface DeployerSearch {
   readonly input: string;

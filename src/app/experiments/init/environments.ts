@@ -1,15 +1,15 @@
 /** Chooses the environment of a repository that `seatrial init` studies. */
 import { posix } from "node:path";
-import { PRODUCTION } from "../../../base/check/production-name.js";
-import { listText } from "../../../base/words.js";
-import { BadInput } from "../../../experiments/input/bad-input.js";
-import { blockedInto, hasWorkloads } from "../../../repository/deployed.js";
-import { readerOf } from "../../../repository/deployers/registry.js";
-import { isLoadTest, isOtherStage } from "../../../repository/discovery/stages.js";
-import { nameOf, sourceFolder, sourcePath } from "../../../repository/environments.js";
-import type { RenderedRepository } from "../../../repository/repository.js";
-import type { Environment, Release } from "../../../repository/types.js";
-import type { Guess } from "../../../scenario/init/part.js";
+import { PRODUCTION } from "../../../base/check/production-name.ts";
+import { listText } from "../../../base/words.ts";
+import { BadInput } from "../../../experiments/input/bad-input.ts";
+import { blockedInto, hasWorkloads } from "../../../repository/deployed.ts";
+import { readerOf } from "../../../repository/deployers/registry.ts";
+import { isLoadTest, isOtherStage } from "../../../repository/discovery/stages.ts";
+import { nameOf, sourceFolder, sourcePath } from "../../../repository/environments.ts";
+import type { RenderedRepository } from "../../../repository/repository.ts";
+import type { Environment, Release } from "../../../repository/types.ts";
+import type { Guess } from "../../../scenario/init/part.ts";
 
 /** The field of the scenario that the assumptions about its sources point to. */
 export const SOURCES_FIELD = "workload.manifests";

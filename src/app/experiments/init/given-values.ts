@@ -5,19 +5,19 @@
  * so the user is also told which other texts were written. For example, `--set replicaCount=3,db.password=x,db.host=pg` writes
  * the first value, replaces the second, and names the third.
  */
-import { isMapping, mappingAt, withValue } from "../../../base/units/plain-data.js";
-import { listText } from "../../../base/words.js";
-import { BadInput, type Warn } from "../../../experiments/input/bad-input.js";
-import { formatPath } from "../../../kube/read/field.js";
-import type { FileSource } from "../../../kube/read/file-source.js";
-import type { Mapping } from "../../../kube/read/operators/manifest.js";
-import type { YamlPath } from "../../../kube/read/yaml-document.js";
-import { mergePatch, parseValues, textAt } from "../../../repository/deployers/context.js";
-import { valuesFilesIn } from "../../../repository/discovery/chart-roots.js";
-import { entriesBelow, isScalar } from "../../../repository/fixes/data.js";
-import { mayDecideFindings, PLACEHOLDER } from "../../../repository/render/placeholders.js";
-import { withSetValues } from "../../../repository/set-values.js";
-import type { ChartSource } from "../../../repository/types.js";
+import { isMapping, mappingAt, withValue } from "../../../base/units/plain-data.ts";
+import { listText } from "../../../base/words.ts";
+import { BadInput, type Warn } from "../../../experiments/input/bad-input.ts";
+import { formatPath } from "../../../kube/read/field.ts";
+import type { FileSource } from "../../../kube/read/file-source.ts";
+import type { Mapping } from "../../../kube/read/operators/manifest.ts";
+import type { YamlPath } from "../../../kube/read/yaml-document.ts";
+import { mergePatch, parseValues, textAt } from "../../../repository/deployers/context.ts";
+import { valuesFilesIn } from "../../../repository/discovery/chart-roots.ts";
+import { entriesBelow, isScalar } from "../../../repository/fixes/data.ts";
+import { mayDecideFindings, PLACEHOLDER } from "../../../repository/render/placeholders.ts";
+import { withSetValues } from "../../../repository/set-values.ts";
+import type { ChartSource } from "../../../repository/types.ts";
 
 const REPLACEMENT = "credential-left-out-by-seatrial";
 const CREDENTIAL_NAME = /(?:password|passwd|passphrase|pass|pwd|secret|token|credentials?|key)$/i;

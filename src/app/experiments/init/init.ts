@@ -1,17 +1,17 @@
 /** Writes a first scenario for the user's manifests, charts or overlays into a folder. */
 
 import { join } from "node:path";
-import { type Assumption, unconditional } from "../../../base/assumption.js";
-import { type DisplayNames, displayNamesIn } from "../../../base/display-names.js";
-import { projectDisplayName, projectName } from "../../../experiments/import/names.js";
-import type { ImportedScenario } from "../../../experiments/import/write-scenario.js";
-import { BadInput } from "../../../experiments/input/bad-input.js";
-import { refuseToOverwrite, userFiles, writeFiles } from "../../../experiments/input/files.js";
-import type { AdviseOnSource } from "../../../kube/read/unrendered-sources.js";
-import { generateScenario } from "../../../scenario/init/generate.js";
-import { SCENARIO_FILE } from "../../../scenario/init/starter.js";
-import { parseSites } from "../../../scenario/init/study/sites.js";
-import type { InitSourceOptions } from "./sources.js";
+import { type Assumption, unconditional } from "../../../base/assumption.ts";
+import { type DisplayNames, displayNamesIn } from "../../../base/display-names.ts";
+import { projectDisplayName, projectName } from "../../../experiments/import/names.ts";
+import type { ImportedScenario } from "../../../experiments/import/write-scenario.ts";
+import { BadInput } from "../../../experiments/input/bad-input.ts";
+import { refuseToOverwrite, userFiles, writeFiles } from "../../../experiments/input/files.ts";
+import type { AdviseOnSource } from "../../../kube/read/unrendered-sources.ts";
+import { generateScenario } from "../../../scenario/init/generate.ts";
+import { SCENARIO_FILE } from "../../../scenario/init/starter.ts";
+import { parseSites } from "../../../scenario/init/study/sites.ts";
+import type { InitSourceOptions } from "./sources.ts";
 
 export interface InitOptions extends InitSourceOptions {
   /** The scenario's folder. */
@@ -75,7 +75,7 @@ export async function initScenario(
   const displayName = projectDisplayName(paths, out);
   const from = userFiles();
   // The help and the other commands do not need the modules of the check.
-  const { withReferencedSources } = await import("./sources.js");
+  const { withReferencedSources } = await import("./sources.ts");
   const input = await withReferencedSources(paths, from, {
     name,
     out,

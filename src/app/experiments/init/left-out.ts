@@ -5,21 +5,21 @@
  * its guess beside each verdict. For example, a chart that has no values for production may run there with its defaults.
  */
 import { posix } from "node:path";
-import { PRODUCTION } from "../../../base/check/production-name.js";
-import { valueAt } from "../../../base/units/plain-data.js";
-import { listText } from "../../../base/words.js";
-import { BadInput, type Warn } from "../../../experiments/input/bad-input.js";
-import { parseValues } from "../../../repository/deployers/context.js";
-import { type EnvironmentPart, isSameSource, lastValuesOf } from "../../../repository/deployments.js";
-import { valuesFilesIn } from "../../../repository/discovery/chart-roots.js";
-import { parentChartsOf, scanForScenario } from "../../../repository/discovery/scenario-search.js";
-import { isSamePath } from "../../../repository/discovery/walk.js";
-import { nameOf, sourceFolder } from "../../../repository/environments.js";
-import { entriesBelow } from "../../../repository/fixes/data.js";
-import type { RenderedRepository } from "../../../repository/repository.js";
-import type { Environment, Release } from "../../../repository/types.js";
-import type { Guess } from "../../../scenario/init/part.js";
-import { SOURCES_FIELD } from "./environments.js";
+import { PRODUCTION } from "../../../base/check/production-name.ts";
+import { valueAt } from "../../../base/units/plain-data.ts";
+import { listText } from "../../../base/words.ts";
+import { BadInput, type Warn } from "../../../experiments/input/bad-input.ts";
+import { parseValues } from "../../../repository/deployers/context.ts";
+import { type EnvironmentPart, isSameSource, lastValuesOf } from "../../../repository/deployments.ts";
+import { valuesFilesIn } from "../../../repository/discovery/chart-roots.ts";
+import { parentChartsOf, scanForScenario } from "../../../repository/discovery/scenario-search.ts";
+import { isSamePath } from "../../../repository/discovery/walk.ts";
+import { nameOf, sourceFolder } from "../../../repository/environments.ts";
+import { entriesBelow } from "../../../repository/fixes/data.ts";
+import type { RenderedRepository } from "../../../repository/repository.ts";
+import type { Environment, Release } from "../../../repository/types.ts";
+import type { Guess } from "../../../scenario/init/part.ts";
+import { SOURCES_FIELD } from "./environments.ts";
 
 interface LeftOut {
   readonly path: string;

@@ -12,37 +12,37 @@
  */
 
 import { posix } from "node:path";
-import { present } from "../../../base/assert.js";
-import { listText } from "../../../base/words.js";
-import { type CheckConfig, NO_CONFIG } from "../../../check/config.js";
-import { type GuessedSource, guessSources } from "../../../check/init/sources.js";
-import { openCheckFiles } from "../../../check/open-check.js";
-import { openEnvironments } from "../../../check/open-environments.js";
-import { BadInput, unknownValue, type Warn } from "../../../experiments/input/bad-input.js";
-import { DEFAULT_KUBERNETES_VERSION } from "../../../kube/api/version.js";
-import type { FileSource, RenderingProblem } from "../../../kube/read/file-source.js";
-import type { EncodingOption } from "../../../kube/read/table-file.js";
-import { generatedDocument, type YamlDocument } from "../../../kube/read/yaml-document.js";
-import { blockedInto } from "../../../repository/deployed.js";
-import type { EnvironmentPart } from "../../../repository/deployments.js";
-import { valuesFilesIn } from "../../../repository/discovery/chart-roots.js";
-import { chartField, isOtherJson, normalised, scan } from "../../../repository/discovery/scan.js";
-import { sourceFolder } from "../../../repository/environments.js";
-import { identityOf } from "../../../repository/fixes/data.js";
-import { defaultsOf } from "../../../repository/fixes/other-readers.js";
-import { rootOf } from "../../../repository/fixes/verify.js";
-import { isAmong } from "../../../repository/given-sources.js";
-import type { RenderedRepository } from "../../../repository/repository.js";
-import { renderScenarioSource } from "../../../repository/scenario-sources.js";
-import type { Release, Source } from "../../../repository/types.js";
-import { findManifests } from "../../../scenario/init/manifests.js";
-import type { Guess } from "../../../scenario/init/part.js";
-import { canBeStudied, type InitRequest, type ReferencedSources } from "../../../scenario/init/source.js";
-import { SCENARIO_FILE } from "../../../scenario/init/starter.js";
-import { isTable } from "../../../scenario/init/table/table-files.js";
-import { mapPaths } from "../../../scenario/paths.js";
-import { source as sourceSchema, type WrittenSource } from "../../../scenario/schema/check-sources.js";
-import { asDeployed, type Deployed, NOT_DEPLOYED } from "./deployers.js";
+import { present } from "../../../base/assert.ts";
+import { listText } from "../../../base/words.ts";
+import { type CheckConfig, NO_CONFIG } from "../../../check/config.ts";
+import { type GuessedSource, guessSources } from "../../../check/init/sources.ts";
+import { openCheckFiles } from "../../../check/open-check.ts";
+import { openEnvironments } from "../../../check/open-environments.ts";
+import { BadInput, unknownValue, type Warn } from "../../../experiments/input/bad-input.ts";
+import { DEFAULT_KUBERNETES_VERSION } from "../../../kube/api/version.ts";
+import type { FileSource, RenderingProblem } from "../../../kube/read/file-source.ts";
+import type { EncodingOption } from "../../../kube/read/table-file.ts";
+import { generatedDocument, type YamlDocument } from "../../../kube/read/yaml-document.ts";
+import { blockedInto } from "../../../repository/deployed.ts";
+import type { EnvironmentPart } from "../../../repository/deployments.ts";
+import { valuesFilesIn } from "../../../repository/discovery/chart-roots.ts";
+import { chartField, isOtherJson, normalised, scan } from "../../../repository/discovery/scan.ts";
+import { sourceFolder } from "../../../repository/environments.ts";
+import { identityOf } from "../../../repository/fixes/data.ts";
+import { defaultsOf } from "../../../repository/fixes/other-readers.ts";
+import { rootOf } from "../../../repository/fixes/verify.ts";
+import { isAmong } from "../../../repository/given-sources.ts";
+import type { RenderedRepository } from "../../../repository/repository.ts";
+import { renderScenarioSource } from "../../../repository/scenario-sources.ts";
+import type { Release, Source } from "../../../repository/types.ts";
+import { findManifests } from "../../../scenario/init/manifests.ts";
+import type { Guess } from "../../../scenario/init/part.ts";
+import { canBeStudied, type InitRequest, type ReferencedSources } from "../../../scenario/init/source.ts";
+import { SCENARIO_FILE } from "../../../scenario/init/starter.ts";
+import { isTable } from "../../../scenario/init/table/table-files.ts";
+import { mapPaths } from "../../../scenario/paths.ts";
+import { source as sourceSchema, type WrittenSource } from "../../../scenario/schema/check-sources.ts";
+import { asDeployed, type Deployed, NOT_DEPLOYED } from "./deployers.ts";
 import {
   areVariantsOfOneChart,
   choiceOf,
@@ -52,9 +52,9 @@ import {
   productionAmong,
   SOURCES_FIELD,
   severalEnvironments,
-} from "./environments.js";
-import { valuesToWrite } from "./given-values.js";
-import { leftOutOf } from "./left-out.js";
+} from "./environments.ts";
+import { valuesToWrite } from "./given-values.ts";
+import { leftOutOf } from "./left-out.ts";
 
 /** These options have the same meaning as in `seatrial check`. */
 export interface InitSourceOptions {

@@ -1,12 +1,12 @@
 /** Finds the alternatives of a study among its files, by the names that `init --sites` gives them. */
 
-import { commandLine } from "../../../base/command-line.js";
-import { textAt } from "../../../base/units/plain-data.js";
-import { Problems } from "../../../kube/read/problems.js";
-import type { TextFile } from "../../../kube/read/texts.js";
-import { readYaml } from "../../../kube/read/yaml-reader.js";
-import type { Alternative } from "../../../report/print/dossier.js";
-import { GENERATED_FILE } from "../messages.js";
+import { commandLine } from "../../../base/command-line.ts";
+import { textAt } from "../../../base/units/plain-data.ts";
+import { Problems } from "../../../kube/read/problems.ts";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import { readYaml } from "../../../kube/read/yaml-reader.ts";
+import type { Alternative } from "../../../report/print/dossier.ts";
+import { GENERATED_FILE } from "../messages.ts";
 
 export interface StudyAlternative extends Omit<Alternative, "outcome"> {
   /** One scenario to run, or the study and the layouts to compare it with. */

@@ -1,11 +1,11 @@
 /** Runs an alternative of a study as its command does. */
 
-import { present } from "../../../base/assert.js";
-import { evaluateInMemory } from "../../../experiments/execution/in-memory.js";
-import { openFolder } from "../experiment.js";
-import type { EngineOptions } from "../messages.js";
-import type { DossierReply, DossierRequest } from "./messages.js";
-import { outcomeOf } from "./outcome.js";
+import { present } from "../../../base/assert.ts";
+import { evaluateInMemory } from "../../../experiments/execution/in-memory.ts";
+import { openFolder } from "../experiment.ts";
+import type { EngineOptions } from "../messages.ts";
+import type { DossierReply, DossierRequest } from "./messages.ts";
+import { outcomeOf } from "./outcome.ts";
 
 /** It bypasses the engine's latest results, which would otherwise lose that of the study. Throws `BadInput`. */
 export async function answerDossier(

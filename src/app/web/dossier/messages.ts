@@ -1,8 +1,8 @@
 /** What the page asks the engine about the dossier. */
 
-import type { TextFile } from "../../../kube/read/texts.js";
-import type { AlternativeOutcome } from "../../../report/print/dossier.js";
-import type { StudyAlternative } from "./alternatives.js";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import type { AlternativeOutcome } from "../../../report/print/dossier.ts";
+import type { StudyAlternative } from "./alternatives.ts";
 
 /** Runs one alternative. `files` have the user's changes. */
 export interface DossierRequest extends Pick<StudyAlternative, "paths" | "eachFailure"> {

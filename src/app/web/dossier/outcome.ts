@@ -1,9 +1,9 @@
 /** Keeps what the dossier prints of an alternative's results. */
 
-import type { AlternativeOutcome } from "../../../report/print/dossier.js";
-import { printedLayouts } from "../../../report/print/layouts.js";
-import type { ExperimentDetails } from "../../experiments/open.js";
-import { runReport } from "../../experiments/scenario.js";
+import type { AlternativeOutcome } from "../../../report/print/dossier.ts";
+import { printedLayouts } from "../../../report/print/layouts.ts";
+import type { ExperimentDetails } from "../../experiments/open.ts";
+import { runReport } from "../../experiments/scenario.ts";
 
 export function outcomeOf(details: ExperimentDetails): AlternativeOutcome {
   if (details.kind === "Layouts") return { kind: "layouts", layouts: printedLayouts(details) };

@@ -1,6 +1,6 @@
 /** Records in the files which values a fix has chosen, so that a downloaded study still marks them as proposed, and can take them back. */
 
-import { present } from "../../../base/assert.js";
+import { present } from "../../../base/assert.ts";
 import {
   isDeepEqual,
   isMapping,
@@ -8,14 +8,14 @@ import {
   textAt,
   valueAt,
   withValue,
-} from "../../../base/units/plain-data.js";
-import { Problems } from "../../../kube/read/problems.js";
-import { NO_FILES, type TextFile, withTexts } from "../../../kube/read/texts.js";
-import { readYaml } from "../../../kube/read/yaml-reader.js";
-import { spliceYaml } from "../../../kube/read/yaml-splice.js";
-import { manifestsIn } from "../../../scenario/proposals.js";
-import { parseScenario } from "../../../scenario/scenario.js";
-import type { ProposedValue } from "../../../scenario/schema/scenario.js";
+} from "../../../base/units/plain-data.ts";
+import { Problems } from "../../../kube/read/problems.ts";
+import { NO_FILES, type TextFile, withTexts } from "../../../kube/read/texts.ts";
+import { readYaml } from "../../../kube/read/yaml-reader.ts";
+import { spliceYaml } from "../../../kube/read/yaml-splice.ts";
+import { manifestsIn } from "../../../scenario/proposals.ts";
+import { parseScenario } from "../../../scenario/scenario.ts";
+import type { ProposedValue } from "../../../scenario/schema/scenario.ts";
 
 export interface AppliedFixes {
   /** The scenario that the fixes were found for. */

@@ -1,7 +1,7 @@
 /** Keeps the results of a study's alternatives for exactly the files that gave them. */
 
-import type { TextFile } from "../../../kube/read/texts.js";
-import type { Alternative, AlternativeOutcome } from "../../../report/print/dossier.js";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import type { Alternative, AlternativeOutcome } from "../../../report/print/dossier.ts";
 
 export interface AlternativeResult {
   readonly outcome: AlternativeOutcome;

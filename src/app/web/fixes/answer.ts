@@ -1,14 +1,14 @@
 /** Assesses the fixes that the user has chosen, and writes their patch. */
 
-import { present } from "../../../base/assert.js";
-import { blockedText } from "../../../report/change-text.js";
-import { totalText, withArrows } from "../../../report/fix-list.js";
-import type { ChosenFixes } from "../../experiments/chosen-fixes.js";
-import { evaluateShown } from "../experiment.js";
-import type { EngineOptions } from "../messages.js";
-import { stagedProgress } from "../progress.js";
-import { setUserFiles } from "../shims/user-files.js";
-import type { AssessedFixes, FixesReply, FixesRequest } from "./messages.js";
+import { present } from "../../../base/assert.ts";
+import { blockedText } from "../../../report/change-text.ts";
+import { totalText, withArrows } from "../../../report/fix-list.ts";
+import type { ChosenFixes } from "../../experiments/chosen-fixes.ts";
+import { evaluateShown } from "../experiment.ts";
+import type { EngineOptions } from "../messages.ts";
+import { stagedProgress } from "../progress.ts";
+import { setUserFiles } from "../shims/user-files.ts";
+import type { AssessedFixes, FixesReply, FixesRequest } from "./messages.ts";
 
 export async function answerFixes(
   { kind, folder, choice, chosen }: FixesRequest,

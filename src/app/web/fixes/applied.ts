@@ -3,8 +3,8 @@
  * fixes.patch, it stands in a comment before the diff, so a link to the result still has it.
  */
 
-import type { Change } from "../changes.js";
-import type { FoundFixes } from "./messages.js";
+import type { Change } from "../changes.ts";
+import type { FoundFixes } from "./messages.ts";
 
 export type PatchChange = Extract<Change, { readonly kind: "patch" }>;
 

@@ -1,13 +1,13 @@
 /** Converts the result of a search for fixes to what the page lists. */
 
-import { nameText } from "../../../base/words.js";
-import type { FieldEdit, SolutionChange } from "../../../remedies/improvements/types.js";
-import { mayWrite } from "../../../remedies/safety.js";
-import { missesNothing } from "../../../report/change-text.js";
-import { type FixItem, fixListOf } from "../../../report/fix-list.js";
-import { PLACEHOLDERS, type Placeholder } from "../../../scenario/init/study/placeholder-table.js";
-import type { ScenarioDetails } from "../../experiments/scenario.js";
-import type { FoundFixes, StudyStep } from "./messages.js";
+import { nameText } from "../../../base/words.ts";
+import type { FieldEdit, SolutionChange } from "../../../remedies/improvements/types.ts";
+import { mayWrite } from "../../../remedies/safety.ts";
+import { missesNothing } from "../../../report/change-text.ts";
+import { type FixItem, fixListOf } from "../../../report/fix-list.ts";
+import { PLACEHOLDERS, type Placeholder } from "../../../scenario/init/study/placeholder-table.ts";
+import type { ScenarioDetails } from "../../experiments/scenario.ts";
+import type { FoundFixes, StudyStep } from "./messages.ts";
 
 /** Returns undefined if there was no search. */
 export function foundFixesOf({

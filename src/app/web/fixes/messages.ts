@@ -1,7 +1,7 @@
 /** What the page asks the engine about the fixes. */
 
-import type { FixListData } from "../../../report/fix-list.js";
-import type { Folder, RunChoice } from "../messages.js";
+import type { FixListData } from "../../../report/fix-list.ts";
+import type { Folder, RunChoice } from "../messages.ts";
 
 /** Asks for the assessment and the patch of some of the fixes that a view lists. */
 export interface FixesRequest {

@@ -1,6 +1,6 @@
 /** Keeps a choice of fixes complete. */
 
-import type { FixItem } from "../../../report/fix-list.js";
+import type { FixItem } from "../../../report/fix-list.ts";
 
 /** Choosing a fix also chooses those that it needs. Leaving one out also leaves out those that need it. The result is sorted. */
 export function toggled(

@@ -1,8 +1,8 @@
 /** Decides which of the files that the user has opened the page accepts, and reads them. */
 import { type UnzipFileInfo, unzipSync } from "fflate";
-import { decodeText, REPLACEMENT_CHARACTER } from "../../../base/units/text.js";
-import type { TextFile } from "../../../kube/read/texts.js";
-import { isWorkbook } from "../../../kube/read/workbooks.js";
+import { decodeText, REPLACEMENT_CHARACTER } from "../../../base/units/text.ts";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import { isWorkbook } from "../../../kube/read/workbooks.ts";
 
 /** The page cannot accept these files. The message is for the user. */
 export class RejectedFiles extends Error {

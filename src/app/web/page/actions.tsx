@@ -1,20 +1,20 @@
 /** The inspector's buttons, which make the selected element fail or restore it at the selected time. */
 import { useState } from "preact/hooks";
-import { FAILURE_KIND_NAMES, FAILURE_KINDS } from "../../../base/failures/failure-kinds.js";
-import { termFor } from "../../../base/topology-terms.js";
-import type { Playback } from "../../../report/playback/playback.js";
+import { FAILURE_KIND_NAMES, FAILURE_KINDS } from "../../../base/failures/failure-kinds.ts";
+import { termFor } from "../../../base/topology-terms.ts";
+import type { Playback } from "../../../report/playback/playback.ts";
 import {
   activeFailures,
   linkEnds,
   type Selection,
   selectionText,
   targetTexts,
-} from "../../../report/playback/selection.js";
-import { Button, Select } from "../../../report/ui/common/controls.js";
-import type { Changeable } from "../changeable.js";
-import { secondsText } from "../changes.js";
-import { withCurrentValues } from "../current-values.js";
-import { type ChangeProps, changeIn, ReplicasForm } from "./fields.js";
+} from "../../../report/playback/selection.ts";
+import { Button, Select } from "../../../report/ui/common/controls.tsx";
+import type { Changeable } from "../changeable.ts";
+import { secondsText } from "../changes.ts";
+import { withCurrentValues } from "../current-values.ts";
+import { type ChangeProps, changeIn, ReplicasForm } from "./fields.tsx";
 
 interface ActionsProps extends ChangeProps {
   readonly playback: Playback;

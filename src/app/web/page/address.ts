@@ -2,12 +2,12 @@
  * The page's state as a URL fragment, such as `#scenario=link-cut&runs=2&change=nodes:a-web-0:3:130&t=135`. The
  * address says what is shown, so a link needs no code of its own. work.ts adds what was typed into the forms of a study.
  */
-import { FAILURE_KIND_NAMES } from "../../../base/failures/failure-kinds.js";
-import { releasedFailureKind } from "../../../base/failures/released-kinds.js";
-import type { TimeRange } from "../../../report/data/timeline-types.js";
-import { type Change, type ChangeBody, PATCH_SOURCES, REPAIR_FIELDS, TIMERS } from "../changes.js";
-import { type RunChoice, SEARCHES } from "../messages.js";
-import { FORM_STEPS, type FormStep } from "../study/messages.js";
+import { FAILURE_KIND_NAMES } from "../../../base/failures/failure-kinds.ts";
+import { releasedFailureKind } from "../../../base/failures/released-kinds.ts";
+import type { TimeRange } from "../../../report/data/timeline-types.ts";
+import { type Change, type ChangeBody, PATCH_SOURCES, REPAIR_FIELDS, TIMERS } from "../changes.ts";
+import { type RunChoice, SEARCHES } from "../messages.ts";
+import { FORM_STEPS, type FormStep } from "../study/messages.ts";
 
 export const STEPS = [...FORM_STEPS, "result"] as const;
 export type Step = (typeof STEPS)[number];

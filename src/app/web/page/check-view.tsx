@@ -1,14 +1,14 @@
 /** The findings of `seatrial check` for the user's manifests. */
-import { Button } from "../../../report/ui/common/controls.js";
-import { download } from "../../../report/ui/common/download.js";
-import { CheckView as Findings } from "../../../report/ui/pages/check.js";
-import { GENERATED_FILE } from "../messages.js";
-import { zipOf } from "../zip.js";
-import { parseAddress } from "./address.js";
-import type { ViewProps } from "./app.js";
-import { Reproduce } from "./reproduce.js";
-import type { CheckView as View } from "./session.js";
-import { writeCursor } from "./use-address.js";
+import { Button } from "../../../report/ui/common/controls.tsx";
+import { download } from "../../../report/ui/common/download.ts";
+import { CheckView as Findings } from "../../../report/ui/pages/check.tsx";
+import { GENERATED_FILE } from "../messages.ts";
+import { zipOf } from "../zip.ts";
+import { parseAddress } from "./address.ts";
+import type { ViewProps } from "./app.tsx";
+import { Reproduce } from "./reproduce.tsx";
+import type { CheckView as View } from "./session.ts";
+import { writeCursor } from "./use-address.ts";
 
 export function CheckView({ view, navigation }: ViewProps & { readonly view: View }) {
   const { report, command, files } = view.checked;

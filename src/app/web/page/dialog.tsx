@@ -1,7 +1,7 @@
 import "./dialog.css";
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { Button } from "../../../report/ui/common/controls.js";
+import { Button } from "../../../report/ui/common/controls.tsx";
 
 interface DialogProps {
   readonly title: string;

@@ -1,19 +1,19 @@
 /** The dialog that is open above the view. */
 import type { ComponentChildren } from "preact";
-import type { TextFile } from "../../../kube/read/texts.js";
-import type { TableReadings } from "../messages.js";
-import type { ViewProps } from "./app.js";
-import { Dialog } from "./dialog.js";
-import { UnsavedDialog } from "./download.js";
-import { DropZone, PasteBox } from "./drop-zone.js";
-import { editableOf } from "./editable.js";
-import { type FilePosition, FilesDialog } from "./files-dialog.js";
-import type { Reading } from "./input-files.js";
-import { LayoutsDialog } from "./layouts-dialog.js";
-import { type Session, shownPlayback, type View } from "./session.js";
-import { SettingsDialog } from "./settings-dialog.js";
-import { TableDialog } from "./table-dialog.js";
-import type { Work } from "./work.js";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import type { TableReadings } from "../messages.ts";
+import type { ViewProps } from "./app.tsx";
+import { Dialog } from "./dialog.tsx";
+import { UnsavedDialog } from "./download.tsx";
+import { DropZone, PasteBox } from "./drop-zone.tsx";
+import { editableOf } from "./editable.ts";
+import { type FilePosition, FilesDialog } from "./files-dialog.tsx";
+import type { Reading } from "./input-files.ts";
+import { LayoutsDialog } from "./layouts-dialog.tsx";
+import { type Session, shownPlayback, type View } from "./session.ts";
+import { SettingsDialog } from "./settings-dialog.tsx";
+import { TableDialog } from "./table-dialog.tsx";
+import type { Work } from "./work.ts";
 
 export type OpenDialog =
   | { readonly kind: "examples" | "settings" | "layouts" }

@@ -2,15 +2,15 @@
 import "./dossier-dialog.css";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { Badge } from "../../../report/ui/common/badge.js";
-import { Button } from "../../../report/ui/common/controls.js";
-import { Prose } from "../../../report/ui/common/prose.js";
-import { StatusBadge } from "../../../report/ui/pages/printed-parts.js";
-import type { StudyAlternative } from "../dossier/alternatives.js";
-import type { AlternativeResult, AlternativeResults, StudyState } from "../dossier/results.js";
-import { Dialog } from "./dialog.js";
-import type { Engine, FinalReply } from "./engine-client.js";
-import { runOnPage } from "./page-advice.js";
+import { Badge } from "../../../report/ui/common/badge.tsx";
+import { Button } from "../../../report/ui/common/controls.tsx";
+import { Prose } from "../../../report/ui/common/prose.tsx";
+import { StatusBadge } from "../../../report/ui/pages/printed-parts.tsx";
+import type { StudyAlternative } from "../dossier/alternatives.ts";
+import type { AlternativeResult, AlternativeResults, StudyState } from "../dossier/results.ts";
+import { Dialog } from "./dialog.tsx";
+import type { Engine, FinalReply } from "./engine-client.ts";
+import { runOnPage } from "./page-advice.ts";
 
 export interface Study extends StudyState {
   readonly alternatives: readonly StudyAlternative[];

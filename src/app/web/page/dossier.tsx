@@ -1,17 +1,17 @@
 /** Shows and prints a result together with the alternatives of its study. The screen and the paper get the same values. */
 import { useEffect, useMemo, useState } from "preact/hooks";
-import type { RunReport } from "../../../report/data/run.js";
-import { type Alternative, hasFurtherVerdicts } from "../../../report/print/dossier.js";
-import { Button } from "../../../report/ui/common/controls.js";
-import { useIsPrinting } from "../../../report/ui/common/use-printing.js";
-import { OverallVerdictCard } from "../../../report/ui/pages/overall-verdict.js";
-import { PrintedDocument } from "../../../report/ui/pages/printed.js";
-import { alternativesOf } from "../dossier/alternatives.js";
-import { AlternativeResults } from "../dossier/results.js";
-import type { ViewProps } from "./app.js";
-import { DossierDialog, type Study } from "./dossier-dialog.js";
-import { runOnPage } from "./page-advice.js";
-import { type ExperimentView, filesOf } from "./session.js";
+import type { RunReport } from "../../../report/data/run.ts";
+import { type Alternative, hasFurtherVerdicts } from "../../../report/print/dossier.ts";
+import { Button } from "../../../report/ui/common/controls.tsx";
+import { useIsPrinting } from "../../../report/ui/common/use-printing.ts";
+import { OverallVerdictCard } from "../../../report/ui/pages/overall-verdict.tsx";
+import { PrintedDocument } from "../../../report/ui/pages/printed.tsx";
+import { alternativesOf } from "../dossier/alternatives.ts";
+import { AlternativeResults } from "../dossier/results.ts";
+import type { ViewProps } from "./app.tsx";
+import { DossierDialog, type Study } from "./dossier-dialog.tsx";
+import { runOnPage } from "./page-advice.ts";
+import { type ExperimentView, filesOf } from "./session.ts";
 
 type DossierProps = ViewProps & { readonly view: ExperimentView };
 

@@ -1,13 +1,13 @@
 /** Downloads a study, and asks about one that was not downloaded before other files take its place. */
 import { useState } from "preact/hooks";
-import { present } from "../../../base/assert.js";
-import { Button } from "../../../report/ui/common/controls.js";
-import { Dialog } from "./dialog.js";
-import { askerOf } from "./load-failure.js";
-import { saveFiles } from "./reproduce.js";
-import { savedFiles } from "./saved-study.js";
-import { type ExperimentView, filesOf, type Session } from "./session.js";
-import type { Work } from "./work.js";
+import { present } from "../../../base/assert.ts";
+import { Button } from "../../../report/ui/common/controls.tsx";
+import { Dialog } from "./dialog.tsx";
+import { askerOf } from "./load-failure.ts";
+import { saveFiles } from "./reproduce.tsx";
+import { savedFiles } from "./saved-study.ts";
+import { type ExperimentView, filesOf, type Session } from "./session.ts";
+import type { Work } from "./work.ts";
 
 interface DownloadProps {
   readonly session: Session;

@@ -1,9 +1,9 @@
 /** The place to drop, choose or paste files. A drop anywhere else on the page works as well. */
 import "./drop-zone.css";
 import { useRef, useState } from "preact/hooks";
-import { Button } from "../../../report/ui/common/controls.js";
-import { Editor } from "./editor.js";
-import { chosenFiles, pastedFile, type Reading } from "./input-files.js";
+import { Button } from "../../../report/ui/common/controls.tsx";
+import { Editor } from "./editor.tsx";
+import { chosenFiles, pastedFile, type Reading } from "./input-files.ts";
 
 interface OpenProps {
   readonly onFiles: (reading: Reading) => void;

@@ -1,10 +1,10 @@
 /** Chooses the files and assumptions that the editor offers. */
-import type { Assumption } from "../../../base/assumption.js";
-import type { TextFile } from "../../../kube/read/texts.js";
-import { CHECK_SETTINGS_FILE, CHECK_SETTINGS_PATH } from "../messages.js";
-import { SETTINGS_TEMPLATE } from "./check-settings.js";
-import type { FilePosition } from "./files-dialog.js";
-import type { View } from "./session.js";
+import type { Assumption } from "../../../base/assumption.ts";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import { CHECK_SETTINGS_FILE, CHECK_SETTINGS_PATH } from "../messages.ts";
+import { SETTINGS_TEMPLATE } from "./check-settings.ts";
+import type { FilePosition } from "./files-dialog.tsx";
+import type { View } from "./session.ts";
 
 export interface Editable {
   readonly files: readonly TextFile[];

@@ -2,7 +2,7 @@
  * The page's client for the Web Worker that runs the simulator. It handles one request at a time, reports
  * progress, and can cancel the request.
  */
-import type { EngineReply, EngineRequest, Progress } from "../messages.js";
+import type { EngineReply, EngineRequest, Progress } from "../messages.ts";
 
 export type FinalReply =
   | Exclude<EngineReply, { readonly kind: "progress" }>

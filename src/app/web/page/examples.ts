@@ -1,7 +1,7 @@
 /** The examples that ship with Seatrial, grouped by theme. */
-import type { TextFile } from "../../../kube/read/texts.js";
-import { questionOf } from "../../../scenario/question.js";
-import { MAIN_EXAMPLE } from "../opening.js";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import { questionOf } from "../../../scenario/question.ts";
+import { MAIN_EXAMPLE } from "../opening.ts";
 
 export interface Example {
   /** Its name in the address: a folder of scenarios/, or `FOLDER/study` for the study in that folder. */

@@ -1,26 +1,26 @@
 /** The results of a scenario or a study: the replay of one run or else the report, and how to repeat them. */
 
 import { useMemo } from "preact/hooks";
-import type { ReportData } from "../../../report/data/report.js";
-import type { RunReport } from "../../../report/data/run.js";
-import { Difference } from "../../../report/ui/charts/difference.js";
-import { MarginChart } from "../../../report/ui/charts/margins.js";
-import { IsEmbedded } from "../../../report/ui/common/page.js";
-import { ComparePage } from "../../../report/ui/pages/compare.js";
-import { NotesCard } from "../../../report/ui/pages/notes.js";
-import { ReportPage } from "../../../report/ui/pages/pages.js";
-import { detailsUnder, RunSections } from "../../../report/ui/pages/run-sections.js";
-import type { ViewProps } from "./app.js";
-import { OverallResult, PrintedResult } from "./dossier.js";
-import { FixList } from "./fix-list.js";
-import { InteractiveScreen } from "./interactive-screen.js";
-import { MarginSearch } from "./margin-search.js";
-import { layoutsOnPage, withPageAdvice } from "./page-advice.js";
-import { ReplayScreen } from "./replay-screen.js";
-import { Reproduce } from "./reproduce.js";
-import { filesOf, type Origin, shownPlayback, trialOf, type ExperimentView as View } from "./session.js";
-import { StudyResult } from "./study-result.js";
-import { ChangeList } from "./what-if.js";
+import type { ReportData } from "../../../report/data/report.ts";
+import type { RunReport } from "../../../report/data/run.ts";
+import { Difference } from "../../../report/ui/charts/difference.tsx";
+import { MarginChart } from "../../../report/ui/charts/margins.tsx";
+import { IsEmbedded } from "../../../report/ui/common/page.tsx";
+import { ComparePage } from "../../../report/ui/pages/compare.tsx";
+import { NotesCard } from "../../../report/ui/pages/notes.tsx";
+import { ReportPage } from "../../../report/ui/pages/pages.tsx";
+import { detailsUnder, RunSections } from "../../../report/ui/pages/run-sections.tsx";
+import type { ViewProps } from "./app.tsx";
+import { OverallResult, PrintedResult } from "./dossier.tsx";
+import { FixList } from "./fix-list.tsx";
+import { InteractiveScreen } from "./interactive-screen.tsx";
+import { MarginSearch } from "./margin-search.tsx";
+import { layoutsOnPage, withPageAdvice } from "./page-advice.ts";
+import { ReplayScreen } from "./replay-screen.tsx";
+import { Reproduce } from "./reproduce.tsx";
+import { filesOf, type Origin, shownPlayback, trialOf, type ExperimentView as View } from "./session.ts";
+import { StudyResult } from "./study-result.tsx";
+import { ChangeList } from "./what-if.tsx";
 
 type ExperimentProps = ViewProps & { readonly view: View };
 

@@ -1,8 +1,8 @@
 /** Says why an address cannot be shown, and offers the way to correct that. */
-import { Button } from "../../../report/ui/common/controls.js";
-import type { ViewProps } from "./app.js";
-import { Problems } from "./problems.js";
-import type { FailedView } from "./session.js";
+import { Button } from "../../../report/ui/common/controls.tsx";
+import type { ViewProps } from "./app.tsx";
+import { Problems } from "./problems.tsx";
+import type { FailedView } from "./session.ts";
 
 export function Failure({
   view,

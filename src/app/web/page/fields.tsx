@@ -1,10 +1,10 @@
 /** The form fields of the settings and of the inspector's actions. */
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { parseDuration, SECOND } from "../../../base/units/time.js";
-import { Button } from "../../../report/ui/common/controls.js";
-import type { ScalableWorkload } from "../changeable.js";
-import { type Change, secondsText } from "../changes.js";
+import { parseDuration, SECOND } from "../../../base/units/time.ts";
+import { Button } from "../../../report/ui/common/controls.tsx";
+import type { ScalableWorkload } from "../changeable.ts";
+import { type Change, secondsText } from "../changes.ts";
 
 /** What a control needs to make a change at the selected time. */
 export interface ChangeProps {

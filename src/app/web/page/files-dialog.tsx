@@ -1,12 +1,12 @@
 /** Lists the assumptions beside an editor for the files in which they can be changed. */
 import { useState } from "preact/hooks";
-import type { Assumption } from "../../../base/assumption.js";
-import type { TextFile } from "../../../kube/read/texts.js";
-import { Button, Select } from "../../../report/ui/common/controls.js";
-import { CHECK_SETTINGS_PATH } from "../messages.js";
-import { SETTING_EXAMPLES, withSetting } from "./check-settings.js";
-import { Dialog } from "./dialog.js";
-import { Editor } from "./editor.js";
+import type { Assumption } from "../../../base/assumption.ts";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import { Button, Select } from "../../../report/ui/common/controls.tsx";
+import { CHECK_SETTINGS_PATH } from "../messages.ts";
+import { SETTING_EXAMPLES, withSetting } from "./check-settings.ts";
+import { Dialog } from "./dialog.tsx";
+import { Editor } from "./editor.tsx";
 
 export interface FilePosition {
   readonly path: string;

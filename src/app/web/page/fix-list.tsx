@@ -1,17 +1,17 @@
 /** The search for fixes, its result as a list from which the user chooses, and the fixes that were applied. */
 import "./fix-list.css";
 import { useState } from "preact/hooks";
-import { counted } from "../../../base/text-table.js";
-import { listText } from "../../../base/words.js";
-import { Badge } from "../../../report/ui/common/badge.js";
-import { Button, Details } from "../../../report/ui/common/controls.js";
-import { FixItems, FixRemarks, Steps } from "../../../report/ui/pages/fix-items.js";
-import { changeOfFixes, openWorkOf } from "../fixes/applied.js";
-import type { AssessedFixes, FoundFixes, StudyStep } from "../fixes/messages.js";
-import { toggled } from "../fixes/selection.js";
-import { NO_SELECTION } from "./address.js";
-import type { ViewProps } from "./app.js";
-import type { ExperimentView } from "./session.js";
+import { counted } from "../../../base/text-table.ts";
+import { listText } from "../../../base/words.ts";
+import { Badge } from "../../../report/ui/common/badge.tsx";
+import { Button, Details } from "../../../report/ui/common/controls.tsx";
+import { FixItems, FixRemarks, Steps } from "../../../report/ui/pages/fix-items.tsx";
+import { changeOfFixes, openWorkOf } from "../fixes/applied.ts";
+import type { AssessedFixes, FoundFixes, StudyStep } from "../fixes/messages.ts";
+import { toggled } from "../fixes/selection.ts";
+import { NO_SELECTION } from "./address.ts";
+import type { ViewProps } from "./app.tsx";
+import type { ExperimentView } from "./session.ts";
 
 type FixListProps = Pick<ViewProps, "session" | "shown" | "navigation"> & { readonly view: ExperimentView };
 

@@ -1,12 +1,12 @@
 /** The cause of the finding whose trial is replayed, and its fix. */
 
-import { parseSubject } from "../../../base/metrics/subject.js";
-import { nameText } from "../../../base/words.js";
-import { costText, locationText } from "../../../report/check/words.js";
-import { CopyButton } from "../../../report/ui/common/code.js";
-import { Button } from "../../../report/ui/common/controls.js";
-import type { Navigation } from "./navigation.js";
-import type { OpenedFinding } from "./session.js";
+import { parseSubject } from "../../../base/metrics/subject.ts";
+import { nameText } from "../../../base/words.ts";
+import { costText, locationText } from "../../../report/check/words.ts";
+import { CopyButton } from "../../../report/ui/common/code.tsx";
+import { Button } from "../../../report/ui/common/controls.tsx";
+import type { Navigation } from "./navigation.ts";
+import type { OpenedFinding } from "./session.ts";
 
 interface FixProps {
   readonly trial: OpenedFinding;

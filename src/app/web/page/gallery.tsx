@@ -1,8 +1,8 @@
 /** The examples as cards, by theme. */
 import "./gallery.css";
-import { MAIN_EXAMPLE, OPENING_RUNS } from "../opening.js";
-import { formatAddress, HOME } from "./address.js";
-import type { Theme } from "./examples.js";
+import { MAIN_EXAMPLE, OPENING_RUNS } from "../opening.ts";
+import { formatAddress, HOME } from "./address.ts";
+import type { Theme } from "./examples.ts";
 
 interface GalleryProps {
   readonly themes: readonly Theme[];

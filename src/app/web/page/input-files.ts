@@ -1,5 +1,5 @@
 /** Reads the files that the user drops, selects or pastes. They never leave the browser. */
-import type { TextFile } from "../../../kube/read/texts.js";
+import type { TextFile } from "../../../kube/read/texts.ts";
 import {
   contents,
   FILES_MAX,
@@ -7,7 +7,7 @@ import {
   isRelevant,
   RELEVANT_FILES,
   SKIPPED_NAMES,
-} from "./accepted-files.js";
+} from "./accepted-files.ts";
 
 /** Files that are being read. Each path is the one within what was dropped, separated by "/". */
 export type Reading = Promise<readonly TextFile[]>;

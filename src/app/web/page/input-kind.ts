@@ -1,7 +1,7 @@
 /** Decides what to do with the files that the user has opened. */
-import { type FileKind, kindOfFile } from "../../../experiments/input/file-kind.js";
-import type { TextFile } from "../../../kube/read/texts.js";
-import { SCENARIO_API_GROUP } from "../../../scenario/api-version.js";
+import { type FileKind, kindOfFile } from "../../../experiments/input/file-kind.ts";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import { SCENARIO_API_GROUP } from "../../../scenario/api-version.ts";
 
 /** A folder inside the opened one that is named `results`, or that holds the results of a check. */
 const OUTPUT_FOLDER = /^.+?\/results\/|^.+\/.+\/(?=findings\.json$)/;

@@ -1,9 +1,9 @@
 /** The files that the user has opened in this tab. What was computed from them is kept, so that Back is immediate. */
 
-import type { TextFile } from "../../../kube/read/texts.js";
-import type { Checked, Generated, Tables } from "../messages.js";
-import type { FoundStudy } from "../study/messages.js";
-import { experimentFiles, scenarioFiles } from "./input-kind.js";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import type { Checked, Generated, Tables } from "../messages.ts";
+import type { FoundStudy } from "../study/messages.ts";
+import { experimentFiles, scenarioFiles } from "./input-kind.ts";
 
 export interface Input {
   readonly files: readonly TextFile[];

@@ -1,21 +1,21 @@
 /** The one-screen view of a run, which follows the address and lets the user make the selected element fail. */
 
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { parseSubject, qualifiedName } from "../../../base/metrics/subject.js";
-import type { ShownRun } from "../../../report/data/run-screen.js";
-import { selectionIn } from "../../../report/playback/clusters.js";
-import type { Playback } from "../../../report/playback/playback.js";
-import { indexOf, type Selection, selectionKey } from "../../../report/playback/selection.js";
-import { RunScreen, type RunScreenProps, type RunView } from "../../../report/ui/pages/run-screen.js";
-import { type Change, timeOf } from "../changes.js";
-import { Actions } from "./actions.js";
-import { inMilliseconds } from "./address.js";
-import type { ViewProps } from "./app.js";
-import { changeSecondsOf } from "./navigation.js";
-import { useNodeViews, WhyPending } from "./questions.js";
-import type { ExperimentView } from "./session.js";
-import { writeCursor } from "./use-address.js";
-import { ChangeList } from "./what-if.js";
+import { parseSubject, qualifiedName } from "../../../base/metrics/subject.ts";
+import type { ShownRun } from "../../../report/data/run-screen.ts";
+import { selectionIn } from "../../../report/playback/clusters.ts";
+import type { Playback } from "../../../report/playback/playback.ts";
+import { indexOf, type Selection, selectionKey } from "../../../report/playback/selection.ts";
+import { RunScreen, type RunScreenProps, type RunView } from "../../../report/ui/pages/run-screen.tsx";
+import { type Change, timeOf } from "../changes.ts";
+import { Actions } from "./actions.tsx";
+import { inMilliseconds } from "./address.ts";
+import type { ViewProps } from "./app.tsx";
+import { changeSecondsOf } from "./navigation.ts";
+import { useNodeViews, WhyPending } from "./questions.tsx";
+import type { ExperimentView } from "./session.ts";
+import { writeCursor } from "./use-address.ts";
+import { ChangeList } from "./what-if.tsx";
 
 interface InteractiveProps extends RunScreenProps {
   readonly page: ViewProps & { readonly view: ExperimentView };

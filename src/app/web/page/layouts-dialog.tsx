@@ -1,7 +1,7 @@
 /** Chooses which of the user's scenarios to compare as layouts. */
 import { useState } from "preact/hooks";
-import { Button } from "../../../report/ui/common/controls.js";
-import { Dialog } from "./dialog.js";
+import { Button } from "../../../report/ui/common/controls.tsx";
+import { Dialog } from "./dialog.tsx";
 
 interface LayoutsProps {
   /** The paths of all opened scenarios. */

@@ -1,8 +1,8 @@
 /** The views that say why an address cannot be shown. */
 
-import type { EngineRequest, ShownError } from "../messages.js";
-import type { Engine, FinalReply, OnProgress } from "./engine-client.js";
-import type { FailedView } from "./session.js";
+import type { EngineRequest, ShownError } from "../messages.ts";
+import type { Engine, FinalReply, OnProgress } from "./engine-client.ts";
+import type { FailedView } from "./session.ts";
 
 /** Ends a load early with the view that says why. */
 export class LoadFailure extends Error {

@@ -1,14 +1,14 @@
 /** Generates the files of a study, and prepares its first three steps. */
 
-import type { TextFile } from "../../../kube/read/texts.js";
-import type { Generated } from "../messages.js";
-import type { FormStep, Recipe } from "../study/messages.js";
-import type { Address } from "./address.js";
-import { scenarioFiles } from "./input-kind.js";
-import { fingerprintOf, type Input, sitesKey } from "./inputs.js";
-import { type Ask, LoadFailure } from "./load-failure.js";
-import type { StepView } from "./session.js";
-import type { Study } from "./study.js";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import type { Generated } from "../messages.ts";
+import type { FormStep, Recipe } from "../study/messages.ts";
+import type { Address } from "./address.ts";
+import { scenarioFiles } from "./input-kind.ts";
+import { fingerprintOf, type Input, sitesKey } from "./inputs.ts";
+import { type Ask, LoadFailure } from "./load-failure.ts";
+import type { StepView } from "./session.ts";
+import type { Study } from "./study.ts";
 
 /** Finds out whether the files are a study, or what one can be generated from. */
 export async function readInput(input: Input, ask: Ask): Promise<void> {

@@ -1,7 +1,7 @@
 /** Finds the files that an address refers to, and asks the engine for what the page has to show. */
 
-import type { Finding } from "../../../base/check/result.js";
-import type { TextFile } from "../../../kube/read/texts.js";
+import type { Finding } from "../../../base/check/result.ts";
+import type { TextFile } from "../../../kube/read/texts.ts";
 import {
   ALL_POLICIES,
   type Checked,
@@ -9,16 +9,16 @@ import {
   GENERATED_FILE,
   type RunRequest,
   type RunResult,
-} from "../messages.js";
-import { MAIN_EXAMPLE, OPENING_RUNS } from "../opening.js";
-import type { Recipe } from "../study/messages.js";
-import type { Address } from "./address.js";
-import type { Example } from "./examples.js";
-import { type Input, sitesKey } from "./inputs.js";
-import { type Ask, invalidAddress } from "./load-failure.js";
-import { generatedFrom, loadStep } from "./load-study.js";
-import type { CheckView, ExperimentView, Origin, View } from "./session.js";
-import { studyOf } from "./study.js";
+} from "../messages.ts";
+import { MAIN_EXAMPLE, OPENING_RUNS } from "../opening.ts";
+import type { Recipe } from "../study/messages.ts";
+import type { Address } from "./address.ts";
+import type { Example } from "./examples.ts";
+import { type Input, sitesKey } from "./inputs.ts";
+import { type Ask, invalidAddress } from "./load-failure.ts";
+import { generatedFrom, loadStep } from "./load-study.ts";
+import type { CheckView, ExperimentView, Origin, View } from "./session.ts";
+import { studyOf } from "./study.ts";
 
 /** Both functions throw `LoadFailure`. */
 export interface Loading {

@@ -1,10 +1,10 @@
 /** The entry point of the web page. */
 import "../../../report/ui/theme.css";
 import { render } from "preact";
-import type { TextFile } from "../../../kube/read/texts.js";
-import type { RunResult } from "../messages.js";
-import { App } from "./app.js";
-import { Session } from "./session.js";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import type { RunResult } from "../messages.ts";
+import { App } from "./app.tsx";
+import { Session } from "./session.ts";
 
 function embedded<Data>(id: string): Data {
   return JSON.parse(document.getElementById(id)?.textContent ?? "null") as Data;

@@ -1,6 +1,6 @@
 /** Offers what `--margins` does on the command line. */
-import { Button } from "../../../report/ui/common/controls.js";
-import type { Navigation } from "./navigation.js";
+import { Button } from "../../../report/ui/common/controls.tsx";
+import type { Navigation } from "./navigation.ts";
 
 export function MarginSearch({ navigation }: { readonly navigation: Navigation }) {
   return (

@@ -1,16 +1,16 @@
 /** Turns what the user does in a view into the next address. */
-import type { TextFile } from "../../../kube/read/texts.js";
-import { type Change, editOf, timeOf } from "../changes.js";
-import type { RunChoice } from "../messages.js";
-import { MAIN_EXAMPLE } from "../opening.js";
-import { type Address, HOME } from "./address.js";
-import { editableOf } from "./editable.js";
-import { NEW_STUDY } from "./inputs.js";
-import { byPath } from "./load-study.js";
-import { type Session, shownPlayback, trialOf, type View } from "./session.js";
-import type { Cursor, Tab } from "./use-address.js";
-import type { Shown } from "./use-view.js";
-import type { Work } from "./work.js";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import { type Change, editOf, timeOf } from "../changes.ts";
+import type { RunChoice } from "../messages.ts";
+import { MAIN_EXAMPLE } from "../opening.ts";
+import { type Address, HOME } from "./address.ts";
+import { editableOf } from "./editable.ts";
+import { NEW_STUDY } from "./inputs.ts";
+import { byPath } from "./load-study.ts";
+import { type Session, shownPlayback, trialOf, type View } from "./session.ts";
+import type { Cursor, Tab } from "./use-address.ts";
+import type { Shown } from "./use-view.ts";
+import type { Work } from "./work.ts";
 
 export interface Navigation {
   /** The selected time, zoom and element of the view. */

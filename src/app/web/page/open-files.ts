@@ -1,17 +1,17 @@
 /** Decides what newly opened files do to the user's work. Nothing replaces a study with unsaved edits before the user agrees. */
-import type { TextFile } from "../../../kube/read/texts.js";
-import { RejectedFiles } from "./accepted-files.js";
-import { HOME } from "./address.js";
-import type { OpenDialog } from "./dialogs.js";
-import type { Reading } from "./input-files.js";
-import { askerOf } from "./load-failure.js";
-import { addressOfFiles, addressOfNewStudy } from "./navigation.js";
-import { reopened } from "./saved-study.js";
-import type { Session } from "./session.js";
-import { withReadings } from "./table-dialog.js";
-import { type Sources, withUpdatedTables } from "./updated-table.js";
-import type { Tab } from "./use-address.js";
-import type { Work } from "./work.js";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import { RejectedFiles } from "./accepted-files.ts";
+import { HOME } from "./address.ts";
+import type { OpenDialog } from "./dialogs.tsx";
+import type { Reading } from "./input-files.ts";
+import { askerOf } from "./load-failure.ts";
+import { addressOfFiles, addressOfNewStudy } from "./navigation.ts";
+import { reopened } from "./saved-study.ts";
+import type { Session } from "./session.ts";
+import { withReadings } from "./table-dialog.tsx";
+import { type Sources, withUpdatedTables } from "./updated-table.ts";
+import type { Tab } from "./use-address.ts";
+import type { Work } from "./work.ts";
 
 export interface Opening {
   onFiles(reading: Reading): void;

@@ -2,11 +2,11 @@
  * The sentences of a result are written for the command line. The page has controls in the place of its flags and of `init`, and the
  * user of a generated study has never seen its files. Every text of a result passes through here, for the screen and for the paper.
  */
-import { isMapping } from "../../../base/units/plain-data.js";
-import type { LayoutsReport } from "../../../report/data/layouts.js";
-import type { RunReport } from "../../../report/data/run.js";
-import type { Brief } from "../../../report/data/run-brief.js";
-import type { PrintedRun } from "../../../report/print/dossier.js";
+import { isMapping } from "../../../base/units/plain-data.ts";
+import type { LayoutsReport } from "../../../report/data/layouts.ts";
+import type { RunReport } from "../../../report/data/run.ts";
+import type { Brief } from "../../../report/data/run-brief.ts";
+import type { PrintedRun } from "../../../report/print/dossier.ts";
 
 type Rewording = readonly [RegExp, string];
 

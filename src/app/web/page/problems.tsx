@@ -1,7 +1,7 @@
 /** Shows errors and warnings, each with the line of the file that it is about. */
-import type { TextFile } from "../../../kube/read/texts.js";
-import type { ShownError } from "../messages.js";
-import type { FilePosition } from "./files-dialog.js";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import type { ShownError } from "../messages.ts";
+import type { FilePosition } from "./files-dialog.tsx";
 
 interface ProblemsProps {
   readonly errors: readonly ShownError[];

@@ -1,5 +1,5 @@
-import { Button } from "../../../report/ui/common/controls.js";
-import type { Progress } from "../messages.js";
+import { Button } from "../../../report/ui/common/controls.tsx";
+import type { Progress } from "../messages.ts";
 
 export function ProgressCard({
   progress,

@@ -1,17 +1,17 @@
 /** Questions about the shown run that a worker answers by simulating it again. */
 
 import { useEffect, useState } from "preact/hooks";
-import { commandLine } from "../../../base/command-line.js";
-import type { Lane } from "../../../report/data/timeline-types.js";
-import type { Playback } from "../../../report/playback/playback.js";
-import { currentPod, type Selection } from "../../../report/playback/selection.js";
-import { stateAt } from "../../../report/playback/state.js";
-import { CodeBlock } from "../../../report/ui/common/code.js";
-import { Button } from "../../../report/ui/common/controls.js";
-import { secondsText } from "../changes.js";
-import type { EngineRequest, RunReference } from "../messages.js";
-import { Dialog } from "./dialog.js";
-import type { Engine, FinalReply } from "./engine-client.js";
+import { commandLine } from "../../../base/command-line.ts";
+import type { Lane } from "../../../report/data/timeline-types.ts";
+import type { Playback } from "../../../report/playback/playback.ts";
+import { currentPod, type Selection } from "../../../report/playback/selection.ts";
+import { stateAt } from "../../../report/playback/state.ts";
+import { CodeBlock } from "../../../report/ui/common/code.tsx";
+import { Button } from "../../../report/ui/common/controls.tsx";
+import { secondsText } from "../changes.ts";
+import type { EngineRequest, RunReference } from "../messages.ts";
+import { Dialog } from "./dialog.tsx";
+import type { Engine, FinalReply } from "./engine-client.ts";
 
 /** Returns each component's view of the node, or a note that says why it is not there. */
 export function useNodeViews(

@@ -1,20 +1,20 @@
 /** The first screen of a scenario under one policy, with the effect of a change or the fix of a finding. */
 import { useMemo } from "preact/hooks";
-import { listText } from "../../../base/words.js";
-import type { RecoveryLines } from "../../../report/data/recovery.js";
-import type { VerdictData } from "../../../report/data/report.js";
-import type { RunReport } from "../../../report/data/run.js";
-import type { ShownRun } from "../../../report/data/run-screen.js";
-import { Opening, RecoveryCard } from "../../../report/ui/pages/recovery.js";
-import { detailsUnder } from "../../../report/ui/pages/run-sections.js";
-import { type Change, targetText } from "../changes.js";
-import { AFTER, type Replay } from "../messages.js";
-import type { ViewProps } from "./app.js";
-import { DropZone } from "./drop-zone.js";
-import { FixPanel } from "./fix-panel.js";
-import { InteractiveScreen } from "./interactive-screen.js";
-import { type ExperimentView, trialOf } from "./session.js";
-import { DifferenceSummary } from "./what-if.js";
+import { listText } from "../../../base/words.ts";
+import type { RecoveryLines } from "../../../report/data/recovery.ts";
+import type { VerdictData } from "../../../report/data/report.ts";
+import type { RunReport } from "../../../report/data/run.ts";
+import type { ShownRun } from "../../../report/data/run-screen.ts";
+import { Opening, RecoveryCard } from "../../../report/ui/pages/recovery.tsx";
+import { detailsUnder } from "../../../report/ui/pages/run-sections.tsx";
+import { type Change, targetText } from "../changes.ts";
+import { AFTER, type Replay } from "../messages.ts";
+import type { ViewProps } from "./app.tsx";
+import { DropZone } from "./drop-zone.tsx";
+import { FixPanel } from "./fix-panel.tsx";
+import { InteractiveScreen } from "./interactive-screen.tsx";
+import { type ExperimentView, trialOf } from "./session.ts";
+import { DifferenceSummary } from "./what-if.tsx";
 
 type ReplayProps = ViewProps & {
   readonly view: ExperimentView;

@@ -1,14 +1,14 @@
 /** The command that repeats what the page shows, and the files that it needs. */
 
 import type { ComponentChildren } from "preact";
-import { displayed } from "../../../base/display-names.js";
-import type { TextFile } from "../../../kube/read/texts.js";
-import { CodeBlock, CopyButton } from "../../../report/ui/common/code.js";
-import { Button } from "../../../report/ui/common/controls.js";
-import { download } from "../../../report/ui/common/download.js";
-import { Card } from "../../../report/ui/common/page.js";
-import { savedBytes } from "../saved-bytes.js";
-import { archiveName, zipOf } from "../zip.js";
+import { displayed } from "../../../base/display-names.ts";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import { CodeBlock, CopyButton } from "../../../report/ui/common/code.tsx";
+import { Button } from "../../../report/ui/common/controls.tsx";
+import { download } from "../../../report/ui/common/download.ts";
+import { Card } from "../../../report/ui/common/page.tsx";
+import { savedBytes } from "../saved-bytes.ts";
+import { archiveName, zipOf } from "../zip.ts";
 
 interface ReproduceProps {
   readonly name: string;

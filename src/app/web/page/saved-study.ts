@@ -2,17 +2,17 @@
  * Saves a study from any step, and opens it again. All that is valid is written into the study's files first. The rest, such as a
  * table with an error, goes into the folder `unfinished`, which only the page reads.
  */
-import { isMapping, listAt, mappingAt, textAt, valueAt } from "../../../base/units/plain-data.js";
-import type { TextFile } from "../../../kube/read/texts.js";
-import { withSheets, withUsedColumns } from "../services/sheet.js";
-import { FORM_STEPS, type FormStep } from "../study/messages.js";
-import { RejectedFiles } from "./accepted-files.js";
-import type { Address } from "./address.js";
-import { scenarioFiles } from "./input-kind.js";
-import { LoadFailure } from "./load-failure.js";
-import type { Study } from "./study.js";
-import type { Typed, Unwritten, WorkState } from "./work.js";
-import { folderAt, studyAt, type Writer, withRecipeWritten, withValidValues } from "./write-study.js";
+import { isMapping, listAt, mappingAt, textAt, valueAt } from "../../../base/units/plain-data.ts";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import { withSheets, withUsedColumns } from "../services/sheet.ts";
+import { FORM_STEPS, type FormStep } from "../study/messages.ts";
+import { RejectedFiles } from "./accepted-files.ts";
+import type { Address } from "./address.ts";
+import { scenarioFiles } from "./input-kind.ts";
+import { LoadFailure } from "./load-failure.ts";
+import type { Study } from "./study.ts";
+import type { Typed, Unwritten, WorkState } from "./work.ts";
+import { folderAt, studyAt, type Writer, withRecipeWritten, withValidValues } from "./write-study.ts";
 
 const FOLDER = "unfinished/";
 const MANIFEST_FILE = /\.(?:ya?ml|json)$/i;

@@ -1,10 +1,10 @@
 /** Shows what each of the user's columns is read as, and lets them change it. */
 import { useRef, useState } from "preact/hooks";
-import { listText } from "../../../base/words.js";
-import { Button, Select } from "../../../report/ui/common/controls.js";
-import { type ColumnName, REQUIRED_COLUMNS } from "../../../scenario/init/table/columns.js";
-import { COLUMN_ORDER, COLUMN_WORDS, ownHeader, withColumn, withMeaning } from "../services/headers.js";
-import type { Sheet } from "../services/sheet.js";
+import { listText } from "../../../base/words.ts";
+import { Button, Select } from "../../../report/ui/common/controls.tsx";
+import { type ColumnName, REQUIRED_COLUMNS } from "../../../scenario/init/table/columns.ts";
+import { COLUMN_ORDER, COLUMN_WORDS, ownHeader, withColumn, withMeaning } from "../services/headers.ts";
+import type { Sheet } from "../services/sheet.ts";
 
 interface ColumnsProps {
   readonly sheet: Sheet;

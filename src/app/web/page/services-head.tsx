@@ -3,9 +3,9 @@ import {
   type ColumnName,
   isObjectiveColumn,
   OBJECTIVE_COLUMNS,
-} from "../../../scenario/init/table/columns.js";
-import { COLUMN_ORDER, COLUMN_WORDS, OFFERED_COLUMNS, ownHeader } from "../services/headers.js";
-import type { Sheet } from "../services/sheet.js";
+} from "../../../scenario/init/table/columns.ts";
+import { COLUMN_ORDER, COLUMN_WORDS, OFFERED_COLUMNS, ownHeader } from "../services/headers.ts";
+import type { Sheet } from "../services/sheet.ts";
 
 export interface ShownColumn {
   /** It stays the same when the column is added to the file. */

@@ -1,8 +1,8 @@
 /** An error, a warning or a remark about a table of services. */
 import type { ComponentChildren } from "preact";
-import { capitalised } from "../../../base/words.js";
-import { HealthIcon } from "../../../report/ui/common/badge.js";
-import type { Note } from "../services/messages.js";
+import { capitalised } from "../../../base/words.ts";
+import { HealthIcon } from "../../../report/ui/common/badge.tsx";
+import type { Note } from "../services/messages.ts";
 
 const HEALTH = { error: "down", warning: "degraded", info: "unknown" } as const;
 

@@ -1,12 +1,12 @@
 /** One row of a table of services. Each of its notes has a line below it, which begins or ends at the note's cell. */
 import { useId, useMemo, useRef } from "preact/hooks";
-import type { ColumnName } from "../../../scenario/init/table/columns.js";
-import type { ServicesEditor } from "../services/editor.js";
-import { COLUMN_WORDS } from "../services/headers.js";
-import type { Product, RowNote, RowReview, ServiceReview } from "../services/messages.js";
-import { isBlankRow, type SheetRow, withFittedRow, withoutRows } from "../services/sheet.js";
-import type { ShownColumn } from "./services-head.js";
-import { NoteLine } from "./services-note.js";
+import type { ColumnName } from "../../../scenario/init/table/columns.ts";
+import type { ServicesEditor } from "../services/editor.ts";
+import { COLUMN_WORDS } from "../services/headers.ts";
+import type { Product, RowNote, RowReview, ServiceReview } from "../services/messages.ts";
+import { isBlankRow, type SheetRow, withFittedRow, withoutRows } from "../services/sheet.ts";
+import type { ShownColumn } from "./services-head.tsx";
+import { NoteLine } from "./services-note.tsx";
 
 interface RowProps {
   readonly editor: ServicesEditor;

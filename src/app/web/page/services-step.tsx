@@ -1,18 +1,18 @@
 /** The first step of a study: the table of services, as Seatrial reads it. */
 import "./services-step.css";
 import { useEffect, useLayoutEffect, useMemo, useReducer, useRef, useState } from "preact/hooks";
-import { countText } from "../../../base/words.js";
-import type { TextFile } from "../../../kube/read/texts.js";
-import { Button } from "../../../report/ui/common/controls.js";
-import { type OnEdit, ServicesEditor } from "../services/editor.js";
-import { NO_SERVICES } from "../services/errors.js";
-import type { ServicesReply, ServicesRequest } from "../services/messages.js";
-import { Picker } from "./drop-zone.js";
-import type { Engine } from "./engine-client.js";
-import type { Reading } from "./input-files.js";
-import { NoteLine } from "./services-note.js";
-import { ServicesTable } from "./services-table.js";
-import { STEP_FORM, type StepProps } from "./step.js";
+import { countText } from "../../../base/words.ts";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import { Button } from "../../../report/ui/common/controls.tsx";
+import { type OnEdit, ServicesEditor } from "../services/editor.ts";
+import { NO_SERVICES } from "../services/errors.ts";
+import type { ServicesReply, ServicesRequest } from "../services/messages.ts";
+import { Picker } from "./drop-zone.tsx";
+import type { Engine } from "./engine-client.ts";
+import type { Reading } from "./input-files.ts";
+import { NoteLine } from "./services-note.tsx";
+import { ServicesTable } from "./services-table.tsx";
+import { STEP_FORM, type StepProps } from "./step.ts";
 
 interface ServicesProps extends StepProps {
   /** The user's tables and manifests. Without any, the step shows an empty table. */

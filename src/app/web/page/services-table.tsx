@@ -1,16 +1,16 @@
 /** One table of services, with its problems above it. */
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { countText } from "../../../base/words.js";
-import { Button } from "../../../report/ui/common/controls.js";
-import { type ColumnName, isObjectiveColumn } from "../../../scenario/init/table/columns.js";
-import type { ServicesEditor } from "../services/editor.js";
-import { COLUMN_ORDER, COLUMN_WORDS, missingUnits, withColumn, withUnit } from "../services/headers.js";
-import type { Product } from "../services/messages.js";
-import { isBlankRow, type Sheet, type SheetRow, withCell, withoutRows, withRows } from "../services/sheet.js";
-import { missingColumnsOf, ServicesColumns } from "./services-columns.js";
-import { ServicesHead, shownColumns } from "./services-head.js";
-import { NoteLine } from "./services-note.js";
-import { ServicesRow } from "./services-row.js";
+import { countText } from "../../../base/words.ts";
+import { Button } from "../../../report/ui/common/controls.tsx";
+import { type ColumnName, isObjectiveColumn } from "../../../scenario/init/table/columns.ts";
+import type { ServicesEditor } from "../services/editor.ts";
+import { COLUMN_ORDER, COLUMN_WORDS, missingUnits, withColumn, withUnit } from "../services/headers.ts";
+import type { Product } from "../services/messages.ts";
+import { isBlankRow, type Sheet, type SheetRow, withCell, withoutRows, withRows } from "../services/sheet.ts";
+import { missingColumnsOf, ServicesColumns } from "./services-columns.tsx";
+import { ServicesHead, shownColumns } from "./services-head.tsx";
+import { NoteLine } from "./services-note.tsx";
+import { ServicesRow } from "./services-row.tsx";
 
 interface SheetProps {
   readonly editor: ServicesEditor;

@@ -1,10 +1,10 @@
 /** The views that the page can show, and what it keeps while the user goes from one to the next. */
 
-import { present } from "../../../base/assert.js";
-import type { Finding } from "../../../base/check/result.js";
-import type { TextFile } from "../../../kube/read/texts.js";
-import { joinedScreen } from "../../../report/data/compare-timeline.js";
-import type { Playback } from "../../../report/playback/playback.js";
+import { present } from "../../../base/assert.ts";
+import type { Finding } from "../../../base/check/result.ts";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import { joinedScreen } from "../../../report/data/compare-timeline.ts";
+import type { Playback } from "../../../report/playback/playback.ts";
 import type {
   Checked,
   Folder,
@@ -13,19 +13,19 @@ import type {
   RunResult,
   ShownError,
   TableReadings,
-} from "../messages.js";
-import { isOpening, requestKey } from "../opening.js";
-import type { FormStep, Override } from "../study/messages.js";
-import type { Address } from "./address.js";
-import { Engine, type OnProgress } from "./engine-client.js";
-import { type Example, type Theme, themesOf } from "./examples.js";
-import { Inputs, sitesKey } from "./inputs.js";
-import { type Ask, askerOf, failedView, viewOfFailure } from "./load-failure.js";
-import { generatedFrom, readInput } from "./load-study.js";
-import { loadExample, loadInput } from "./load-view.js";
-import { type Study, studyOf } from "./study.js";
-import type { Work } from "./work.js";
-import { withRecipeWritten, withValuesWritten } from "./write-study.js";
+} from "../messages.ts";
+import { isOpening, requestKey } from "../opening.ts";
+import type { FormStep, Override } from "../study/messages.ts";
+import type { Address } from "./address.ts";
+import { Engine, type OnProgress } from "./engine-client.ts";
+import { type Example, type Theme, themesOf } from "./examples.ts";
+import { Inputs, sitesKey } from "./inputs.ts";
+import { type Ask, askerOf, failedView, viewOfFailure } from "./load-failure.ts";
+import { generatedFrom, readInput } from "./load-study.ts";
+import { loadExample, loadInput } from "./load-view.ts";
+import { type Study, studyOf } from "./study.ts";
+import type { Work } from "./work.ts";
+import { withRecipeWritten, withValuesWritten } from "./write-study.ts";
 
 /** Where the files of a view come from. */
 export type Origin =

@@ -1,15 +1,15 @@
 /** The settings: what to run, and the changes that are not made at an element of the topology. */
 import { type ComponentChildren, Fragment } from "preact";
 import { useState } from "preact/hooks";
-import type { Playback } from "../../../report/playback/playback.js";
-import { Button, Select } from "../../../report/ui/common/controls.js";
-import type { Changeable, ChangeableCluster } from "../changeable.js";
-import { secondsText, TIMERS, type TimerName } from "../changes.js";
-import { choiceErrors } from "../choice-errors.js";
-import { withCurrentValues } from "../current-values.js";
-import { ALL_POLICIES, type RunChoice } from "../messages.js";
-import { Dialog } from "./dialog.js";
-import { type ChangeProps, changeAt, changeIn, NumberForm, ReplicasForm } from "./fields.js";
+import type { Playback } from "../../../report/playback/playback.ts";
+import { Button, Select } from "../../../report/ui/common/controls.tsx";
+import type { Changeable, ChangeableCluster } from "../changeable.ts";
+import { secondsText, TIMERS, type TimerName } from "../changes.ts";
+import { choiceErrors } from "../choice-errors.ts";
+import { withCurrentValues } from "../current-values.ts";
+import { ALL_POLICIES, type RunChoice } from "../messages.ts";
+import { Dialog } from "./dialog.tsx";
+import { type ChangeProps, changeAt, changeIn, NumberForm, ReplicasForm } from "./fields.tsx";
 
 interface SettingsProps extends ChangeProps {
   readonly choice: RunChoice;

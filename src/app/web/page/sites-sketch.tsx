@@ -1,6 +1,6 @@
 /** Draws the sites as they are typed, with the members of etcd. */
-import { countText } from "../../../base/words.js";
-import { quorumText, type SketchedSite } from "../values/site-rows.js";
+import { countText } from "../../../base/words.ts";
+import { quorumText, type SketchedSite } from "../values/site-rows.ts";
 
 export function SitesSketch({ sites }: { readonly sites: readonly SketchedSite[] }) {
   return (

@@ -1,10 +1,10 @@
 /** The second step of a study: its sites, which `seatrial init` takes as `--sites`. */
 import "./sites-step.css";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { Button } from "../../../report/ui/common/controls.js";
-import { errorsOf, type RowErrors, type SiteRow, sketchOf } from "../values/site-rows.js";
-import { SitesSketch } from "./sites-sketch.js";
-import { STEP_FORM, type StepProps } from "./step.js";
+import { Button } from "../../../report/ui/common/controls.tsx";
+import { errorsOf, type RowErrors, type SiteRow, sketchOf } from "../values/site-rows.ts";
+import { SitesSketch } from "./sites-sketch.tsx";
+import { STEP_FORM, type StepProps } from "./step.ts";
 
 interface SitesProps extends StepProps {
   readonly rows: readonly SiteRow[];

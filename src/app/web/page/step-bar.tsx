@@ -1,7 +1,7 @@
 /** The steps of a study, in the top bar. */
 import "./study-frame.css";
-import { capitalised } from "../../../base/words.js";
-import type { Steps } from "./use-steps.js";
+import { capitalised } from "../../../base/words.ts";
+import type { Steps } from "./use-steps.ts";
 
 export function StepBar({ steps: { study, open } }: { readonly steps: Steps }) {
   if (study.steps.length < 2) return null;

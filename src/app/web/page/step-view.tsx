@@ -1,14 +1,14 @@
 /** One of the first three steps of a study: its form, below what the user must know about the rest of the study. */
 import type { ComponentChildren } from "preact";
-import { present } from "../../../base/assert.js";
-import { isDeepEqual } from "../../../base/units/plain-data.js";
-import type { Engine } from "./engine-client.js";
-import type { Reading } from "./input-files.js";
-import { ServicesStep } from "./services-step.js";
-import type { StepView as View } from "./session.js";
-import { SitesStep } from "./sites-step.js";
-import type { Steps } from "./use-steps.js";
-import { ValuesStep } from "./values-step.js";
+import { present } from "../../../base/assert.ts";
+import { isDeepEqual } from "../../../base/units/plain-data.ts";
+import type { Engine } from "./engine-client.ts";
+import type { Reading } from "./input-files.ts";
+import { ServicesStep } from "./services-step.tsx";
+import type { StepView as View } from "./session.ts";
+import { SitesStep } from "./sites-step.tsx";
+import type { Steps } from "./use-steps.ts";
+import { ValuesStep } from "./values-step.tsx";
 
 interface StepViewProps {
   readonly view: View;

@@ -1,5 +1,5 @@
 /** What the frame of a study and its first three steps agree on. */
-import type { Engine } from "./engine-client.js";
+import type { Engine } from "./engine-client.ts";
 
 /** Each step is one form with this id, so that the bar of steps can submit it. */
 export const STEP_FORM = "step";

@@ -1,22 +1,22 @@
 /** The result of the user's own scenario: the screen of report.html, with the fixes and the controls that only the page has. */
 import type { ComponentChildren } from "preact";
 import { useMemo } from "preact/hooks";
-import type { RunReport } from "../../../report/data/run.js";
-import type { Brief } from "../../../report/data/run-brief.js";
-import type { ShownRun } from "../../../report/data/run-screen.js";
-import type { ServiceCell } from "../../../report/data/service-table.js";
-import { Difference } from "../../../report/ui/charts/difference.js";
-import { detailsUnder } from "../../../report/ui/pages/run-sections.js";
-import { ResultScreen } from "../../../report/ui/result/result-screen.js";
-import type { Replay } from "../messages.js";
-import type { ViewProps } from "./app.js";
-import { FixList } from "./fix-list.js";
-import { InteractiveScreen } from "./interactive-screen.js";
-import { MarginSearch } from "./margin-search.js";
-import { pageText } from "./page-advice.js";
-import { ReplayHint, verdictOnPage } from "./replay-screen.js";
-import type { ExperimentView } from "./session.js";
-import { ChangeList } from "./what-if.js";
+import type { RunReport } from "../../../report/data/run.ts";
+import type { Brief } from "../../../report/data/run-brief.ts";
+import type { ShownRun } from "../../../report/data/run-screen.ts";
+import type { ServiceCell } from "../../../report/data/service-table.ts";
+import { Difference } from "../../../report/ui/charts/difference.tsx";
+import { detailsUnder } from "../../../report/ui/pages/run-sections.tsx";
+import { ResultScreen } from "../../../report/ui/result/result-screen.tsx";
+import type { Replay } from "../messages.ts";
+import type { ViewProps } from "./app.tsx";
+import { FixList } from "./fix-list.tsx";
+import { InteractiveScreen } from "./interactive-screen.tsx";
+import { MarginSearch } from "./margin-search.tsx";
+import { pageText } from "./page-advice.ts";
+import { ReplayHint, verdictOnPage } from "./replay-screen.tsx";
+import type { ExperimentView } from "./session.ts";
+import { ChangeList } from "./what-if.tsx";
 
 type StudyResultProps = ViewProps & {
   readonly view: ExperimentView;

@@ -1,9 +1,9 @@
 /** Decides whether an address shows a study, which steps that has, and which of them can be opened. */
 
-import { GENERATED_FILE } from "../messages.js";
-import type { Recipe } from "../study/messages.js";
-import { type Address, STEPS, type Step } from "./address.js";
-import type { Input } from "./inputs.js";
+import { GENERATED_FILE } from "../messages.ts";
+import type { Recipe } from "../study/messages.ts";
+import { type Address, STEPS, type Step } from "./address.ts";
+import type { Input } from "./inputs.ts";
 
 export interface Study {
   readonly steps: readonly Step[];

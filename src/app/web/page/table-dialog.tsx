@@ -1,12 +1,12 @@
 /** Shows a table that can be read in several ways, and lets the user choose its encoding or its sheet. */
 import "./table-dialog.css";
 import { useState } from "preact/hooks";
-import { present } from "../../../base/assert.js";
-import { capitalised } from "../../../base/words.js";
-import type { TextFile } from "../../../kube/read/texts.js";
-import { Button, Select } from "../../../report/ui/common/controls.js";
-import type { TableReadings } from "../messages.js";
-import { Dialog } from "./dialog.js";
+import { present } from "../../../base/assert.ts";
+import { capitalised } from "../../../base/words.ts";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import { Button, Select } from "../../../report/ui/common/controls.tsx";
+import type { TableReadings } from "../messages.ts";
+import { Dialog } from "./dialog.tsx";
 
 interface TableDialogProps {
   readonly files: readonly TextFile[];

@@ -1,15 +1,15 @@
 /** The controls of the top bar. A study shows only a few, and has the others in a menu. */
-import { CopyButton } from "../../../report/ui/common/code.js";
-import { Button } from "../../../report/ui/common/controls.js";
-import type { ViewProps } from "./app.js";
-import type { OpenDialog } from "./dialogs.js";
-import { PrintControl } from "./dossier.js";
-import { DownloadButton } from "./download.js";
-import { MoreMenu } from "./more-menu.js";
-import type { Session } from "./session.js";
-import type { Steps } from "./use-steps.js";
-import { ViewChoices } from "./view-choices.js";
-import type { Work } from "./work.js";
+import { CopyButton } from "../../../report/ui/common/code.tsx";
+import { Button } from "../../../report/ui/common/controls.tsx";
+import type { ViewProps } from "./app.tsx";
+import type { OpenDialog } from "./dialogs.tsx";
+import { PrintControl } from "./dossier.tsx";
+import { DownloadButton } from "./download.tsx";
+import { MoreMenu } from "./more-menu.tsx";
+import type { Session } from "./session.ts";
+import type { Steps } from "./use-steps.ts";
+import { ViewChoices } from "./view-choices.tsx";
+import type { Work } from "./work.ts";
 
 interface BarProps {
   /** It is not set before the first view has loaded. */

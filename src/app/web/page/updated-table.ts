@@ -5,11 +5,11 @@
  * The page asks for columns that few tables have, such as the product and the RTO. A new table without such a column says nothing
  * about it, so each row keeps its cell. Otherwise every update would turn the databases into stateless services.
  */
-import type { TextFile } from "../../../kube/read/texts.js";
-import type { ColumnName } from "../../../scenario/init/table/columns.js";
-import { COLUMN_WORDS, OFFERED_COLUMNS, withEntry } from "../services/headers.js";
-import { isBlankRow, type Sheet, type SheetRow, withNewColumn, withSheets } from "../services/sheet.js";
-import type { WorkState } from "./work.js";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import type { ColumnName } from "../../../scenario/init/table/columns.ts";
+import { COLUMN_WORDS, OFFERED_COLUMNS, withEntry } from "../services/headers.ts";
+import { isBlankRow, type Sheet, type SheetRow, withNewColumn, withSheets } from "../services/sheet.ts";
+import type { WorkState } from "./work.ts";
 
 /** Files, with the sheets of the tables among them. */
 export interface Sources {

@@ -3,9 +3,9 @@
  * Forward in a study only choose the step, and never bring back an older state.
  */
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { type Address, formatAddress, parseAddress } from "./address.js";
-import type { Session } from "./session.js";
-import { type Unwritten, Work } from "./work.js";
+import { type Address, formatAddress, parseAddress } from "./address.ts";
+import type { Session } from "./session.ts";
+import { type Unwritten, Work } from "./work.ts";
 
 /** It is a new object after each navigation. */
 export interface Location {

@@ -1,6 +1,6 @@
 /** Accepts files that are dropped, and text that is pasted, anywhere on the page. */
 import { useEffect, useState } from "preact/hooks";
-import { droppedFiles, pastedFile, type Reading } from "./input-files.js";
+import { droppedFiles, pastedFile, type Reading } from "./input-files.ts";
 
 /** Returns whether files are being dragged over the page. Without `acceptsPaste`, pasted text is left to the view. */
 export function useDroppedFiles(onFiles: (reading: Reading) => void, acceptsPaste: boolean): boolean {

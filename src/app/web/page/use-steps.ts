@@ -1,16 +1,16 @@
 /** Shows the state of a study as its steps, and leads from one to another. */
 import { useEffect, useReducer, useRef } from "preact/hooks";
-import { isDeepEqual } from "../../../base/units/plain-data.js";
-import type { TextFile } from "../../../kube/read/texts.js";
-import type { RowCell } from "../study/messages.js";
-import type { ValueEntries } from "../values/messages.js";
-import { type SiteRow, siteRowsOf } from "../values/site-rows.js";
-import { STEPS, type Step, stepInAddress } from "./address.js";
-import type { Session } from "./session.js";
-import { STEP_FORM } from "./step.js";
-import type { Study } from "./study.js";
-import type { Location, Tab } from "./use-address.js";
-import type { Typed, WorkState } from "./work.js";
+import { isDeepEqual } from "../../../base/units/plain-data.ts";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import type { RowCell } from "../study/messages.ts";
+import type { ValueEntries } from "../values/messages.ts";
+import { type SiteRow, siteRowsOf } from "../values/site-rows.ts";
+import { STEPS, type Step, stepInAddress } from "./address.ts";
+import type { Session } from "./session.ts";
+import { STEP_FORM } from "./step.ts";
+import type { Study } from "./study.ts";
+import type { Location, Tab } from "./use-address.ts";
+import type { Typed, WorkState } from "./work.ts";
 
 export interface Steps extends Required<Typed>, Pick<WorkState, "losses"> {
   readonly study: Study;

@@ -1,10 +1,10 @@
 /** Loads the view for the current address. A previous view of the same files stays until the new one is ready. */
 import { useEffect, useState } from "preact/hooks";
-import type { Progress } from "../messages.js";
-import { type Address, formatAddress, NO_SELECTION } from "./address.js";
-import { failedView } from "./load-failure.js";
-import type { Session, View } from "./session.js";
-import { type Location, writeAddress } from "./use-address.js";
+import type { Progress } from "../messages.ts";
+import { type Address, formatAddress, NO_SELECTION } from "./address.ts";
+import { failedView } from "./load-failure.ts";
+import type { Session, View } from "./session.ts";
+import { type Location, writeAddress } from "./use-address.ts";
 
 export interface Shown {
   readonly address: Address;

@@ -1,8 +1,8 @@
 /** Asks the engine for the form of the values, and has it check the entries while the user types. */
 import { useEffect, useMemo, useState } from "preact/hooks";
-import type { Folder } from "../messages.js";
-import type { Entered, ValueEntries, ValuesForm } from "../values/messages.js";
-import type { Engine, FinalReply } from "./engine-client.js";
+import type { Folder } from "../messages.ts";
+import type { Entered, ValueEntries, ValuesForm } from "../values/messages.ts";
+import type { Engine, FinalReply } from "./engine-client.ts";
 
 const PAUSE_MS = 500;
 

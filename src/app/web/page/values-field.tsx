@@ -1,9 +1,9 @@
 /** One field of the form for the values. */
 import { useId } from "preact/hooks";
-import { capitalised } from "../../../base/words.js";
-import { choiceText, isInvented, textOf, unitText } from "../values/entries.js";
-import type { ValueField } from "../values/fields.js";
-import type { ValueEntries } from "../values/messages.js";
+import { capitalised } from "../../../base/words.ts";
+import { choiceText, isInvented, textOf, unitText } from "../values/entries.ts";
+import type { ValueField } from "../values/fields.ts";
+import type { ValueEntries } from "../values/messages.ts";
 
 export interface FormState {
   readonly entries: ValueEntries;

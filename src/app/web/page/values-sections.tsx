@@ -1,11 +1,11 @@
 /** Lays out the fields of the values: those that decide most come first, and the others are folded. */
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import { capitalised, countText } from "../../../base/words.js";
-import { confirmable, isInvented, summaryOf, withConfirmed } from "../values/entries.js";
-import type { Section, ValueField } from "../values/fields.js";
-import type { RowObjective, ValuesForm } from "../values/messages.js";
-import { Field, type FormState } from "./values-field.js";
+import { capitalised, countText } from "../../../base/words.ts";
+import { confirmable, isInvented, summaryOf, withConfirmed } from "../values/entries.ts";
+import type { Section, ValueField } from "../values/fields.ts";
+import type { RowObjective, ValuesForm } from "../values/messages.ts";
+import { Field, type FormState } from "./values-field.tsx";
 
 interface Heading {
   readonly title: string;

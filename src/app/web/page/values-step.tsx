@@ -1,16 +1,16 @@
 /** The third step of a study: the values that only the user can know. */
 import "./values-step.css";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { capitalised, countText, listText } from "../../../base/words.js";
-import { Button } from "../../../report/ui/common/controls.js";
-import type { Folder } from "../messages.js";
-import { currencyOf, isInvented, shownFields } from "../values/entries.js";
-import type { ValueField } from "../values/fields.js";
-import type { Entered, ValueEntries, ValuesForm } from "../values/messages.js";
-import { STEP_FORM, type StepProps } from "./step.js";
-import { useChecks } from "./values-checks.js";
-import type { FormState } from "./values-field.js";
-import { isFolded, Sections } from "./values-sections.js";
+import { capitalised, countText, listText } from "../../../base/words.ts";
+import { Button } from "../../../report/ui/common/controls.tsx";
+import type { Folder } from "../messages.ts";
+import { currencyOf, isInvented, shownFields } from "../values/entries.ts";
+import type { ValueField } from "../values/fields.ts";
+import type { Entered, ValueEntries, ValuesForm } from "../values/messages.ts";
+import { STEP_FORM, type StepProps } from "./step.ts";
+import { useChecks } from "./values-checks.ts";
+import type { FormState } from "./values-field.tsx";
+import { isFolded, Sections } from "./values-sections.tsx";
 
 interface ValuesProps extends StepProps {
   /** The study with all its scenarios, and with all earlier changes applied. */

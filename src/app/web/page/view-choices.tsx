@@ -1,10 +1,10 @@
 /** The lists that choose among the files, findings, failures, variants, policies and runs. */
-import { Button, Select } from "../../../report/ui/common/controls.js";
-import { ALL_POLICIES, GENERATED_FILE } from "../messages.js";
-import type { Address } from "./address.js";
-import type { Navigation } from "./navigation.js";
-import { type ExperimentView, type Origin, trialOf } from "./session.js";
-import type { Shown } from "./use-view.js";
+import { Button, Select } from "../../../report/ui/common/controls.tsx";
+import { ALL_POLICIES, GENERATED_FILE } from "../messages.ts";
+import type { Address } from "./address.ts";
+import type { Navigation } from "./navigation.ts";
+import { type ExperimentView, type Origin, trialOf } from "./session.ts";
+import type { Shown } from "./use-view.ts";
 
 interface ChoiceProps {
   readonly address: Address;

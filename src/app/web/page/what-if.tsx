@@ -1,13 +1,13 @@
 /** The user's changes and their effect, as far as they fit on the first screen. */
 import "./what-if.css";
-import { capitalised } from "../../../base/words.js";
-import { changeText as amountText, meanText } from "../../../report/data/chart-text.js";
-import type { DifferenceData, DifferenceRow } from "../../../report/data/chart-types.js";
-import { OUTCOME_HEALTH } from "../../../report/ui/charts/marks.js";
-import { HealthIcon } from "../../../report/ui/common/badge.js";
-import { Prose } from "../../../report/ui/common/prose.js";
-import { type Change, changeTexts, type RunEnd, secondsText } from "../changes.js";
-import type { WhatIf } from "../messages.js";
+import { capitalised } from "../../../base/words.ts";
+import { changeText as amountText, meanText } from "../../../report/data/chart-text.ts";
+import type { DifferenceData, DifferenceRow } from "../../../report/data/chart-types.ts";
+import { OUTCOME_HEALTH } from "../../../report/ui/charts/marks.tsx";
+import { HealthIcon } from "../../../report/ui/common/badge.tsx";
+import { Prose } from "../../../report/ui/common/prose.tsx";
+import { type Change, changeTexts, type RunEnd, secondsText } from "../changes.ts";
+import type { WhatIf } from "../messages.ts";
 
 export function ChangeList({
   changes,

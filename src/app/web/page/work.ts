@@ -5,12 +5,12 @@
  * The state is an address, which names files and the changes to them, and what was typed since. write-study.ts moves the latter
  * into the files when a view needs them. That is no edit, so Undo still goes back one field at a time.
  */
-import { isDeepEqual } from "../../../base/units/plain-data.js";
-import type { TextFile } from "../../../kube/read/texts.js";
-import type { RowCell } from "../study/messages.js";
-import type { ValueEntries } from "../values/messages.js";
-import type { SiteRow } from "../values/site-rows.js";
-import { type Address, NO_SELECTION, type Step, stepInAddress } from "./address.js";
+import { isDeepEqual } from "../../../base/units/plain-data.ts";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import type { RowCell } from "../study/messages.ts";
+import type { ValueEntries } from "../values/messages.ts";
+import type { SiteRow } from "../values/site-rows.ts";
+import { type Address, NO_SELECTION, type Step, stepInAddress } from "./address.ts";
 
 /** What the files do not have yet. */
 export interface Typed {

@@ -2,21 +2,21 @@
  * Writes what the user has typed into the files of a study. A changed table or site generates the study again, and
  * study/carry-over.ts then merges the user's work into it. The values therefore go into the old files first.
  */
-import { present } from "../../../base/assert.js";
-import { isDeepEqual } from "../../../base/units/plain-data.js";
-import type { Folder, ShownError } from "../messages.js";
-import { errorsIn } from "../services/errors.js";
-import type { Recipe } from "../study/messages.js";
-import { fieldName } from "../values/entries.js";
-import type { ValueField } from "../values/fields.js";
-import type { ValueEntries } from "../values/messages.js";
-import { errorsOf, siteRowsOf, sitesOf } from "../values/site-rows.js";
-import { type Address, HOME, NO_SELECTION } from "./address.js";
-import type { Inputs } from "./inputs.js";
-import { type Ask, inputFailure } from "./load-failure.js";
-import { byPath, changedStudy, generate, generatedFrom, readInput } from "./load-study.js";
-import { type Study, studyOf } from "./study.js";
-import type { WorkState } from "./work.js";
+import { present } from "../../../base/assert.ts";
+import { isDeepEqual } from "../../../base/units/plain-data.ts";
+import type { Folder, ShownError } from "../messages.ts";
+import { errorsIn } from "../services/errors.ts";
+import type { Recipe } from "../study/messages.ts";
+import { fieldName } from "../values/entries.ts";
+import type { ValueField } from "../values/fields.ts";
+import type { ValueEntries } from "../values/messages.ts";
+import { errorsOf, siteRowsOf, sitesOf } from "../values/site-rows.ts";
+import { type Address, HOME, NO_SELECTION } from "./address.ts";
+import type { Inputs } from "./inputs.ts";
+import { type Ask, inputFailure } from "./load-failure.ts";
+import { byPath, changedStudy, generate, generatedFrom, readInput } from "./load-study.ts";
+import { type Study, studyOf } from "./study.ts";
+import type { WorkState } from "./work.ts";
 
 export interface Writer {
   readonly inputs: Inputs;

@@ -1,17 +1,17 @@
 /** Answers the page's requests about the services. */
 
-import type { Problem } from "../../../base/problem.js";
-import { formatProblem } from "../../../kube/read/problems.js";
-import { NO_FILES, type TextFile, withTexts } from "../../../kube/read/texts.js";
-import { type FoundManifests, findManifests } from "../../../scenario/init/manifests.js";
-import { canBeStudied } from "../../../scenario/init/source.js";
-import type { EngineOptions } from "../messages.js";
-import { sortedFiles, topLevelPaths } from "../tables.js";
-import type { Note, ServicesReply, ServicesRequest } from "./messages.js";
-import { openedSheet } from "./open-sheet.js";
-import { products } from "./products.js";
-import { reviewTables } from "./review.js";
-import { areSameFiles } from "./sheet.js";
+import type { Problem } from "../../../base/problem.ts";
+import { formatProblem } from "../../../kube/read/problems.ts";
+import { NO_FILES, type TextFile, withTexts } from "../../../kube/read/texts.ts";
+import { type FoundManifests, findManifests } from "../../../scenario/init/manifests.ts";
+import { canBeStudied } from "../../../scenario/init/source.ts";
+import type { EngineOptions } from "../messages.ts";
+import { sortedFiles, topLevelPaths } from "../tables.ts";
+import type { Note, ServicesReply, ServicesRequest } from "./messages.ts";
+import { openedSheet } from "./open-sheet.ts";
+import { products } from "./products.ts";
+import { reviewTables } from "./review.ts";
+import { areSameFiles } from "./sheet.ts";
 
 export function answerServices(
   { kind, files, tables: edited }: ServicesRequest,

@@ -2,13 +2,13 @@
  * The state of the step "Services". An edit shows at once, and the engine's review of the new text follows. A new request would
  * end the engine's worker, so the next one waits for the reply, and covers all edits up to then.
  */
-import type { TextFile } from "../../../kube/read/texts.js";
-import type { ColumnName } from "../../../scenario/init/table/columns.js";
-import type { RowCell } from "../study/messages.js";
-import { withEntry } from "./headers.js";
-import type { ServicesReply, ServicesRequest, TableReview } from "./messages.js";
-import { type Renaming, type RowReviews, renamingOf, withRenamedCalls } from "./rename.js";
-import { emptySheet, firstLines, type Sheet, withRows, withSheets } from "./sheet.js";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import type { ColumnName } from "../../../scenario/init/table/columns.ts";
+import type { RowCell } from "../study/messages.ts";
+import { withEntry } from "./headers.ts";
+import type { ServicesReply, ServicesRequest, TableReview } from "./messages.ts";
+import { type Renaming, type RowReviews, renamingOf, withRenamedCalls } from "./rename.ts";
+import { emptySheet, firstLines, type Sheet, withRows, withSheets } from "./sheet.ts";
 
 /** Resolves to a sentence if there is no reply. */
 type Ask = (request: ServicesRequest) => Promise<ServicesReply | string>;

@@ -1,6 +1,6 @@
 /** Lists what keeps the step "Services" from being completed, for a view that does not show the table. */
-import type { ShownError } from "../messages.js";
-import type { Note, ServicesReply } from "./messages.js";
+import type { ShownError } from "../messages.ts";
+import type { Note, ServicesReply } from "./messages.ts";
 
 export const NO_SERVICES = "add at least one service";
 

@@ -2,8 +2,8 @@
  * Says what a column holds by changing its header, because `seatrial init` gets nothing but the file. A column that the user
  * sets to "Memory" is headed so, and one that they leave out is headed "Notes: " and its former header.
  */
-import { TIME_UNITS } from "../../../base/units/time-words.js";
-import { clockFormatIn, splitHeader } from "../../../kube/read/time-formats.js";
+import { TIME_UNITS } from "../../../base/units/time-words.ts";
+import { clockFormatIn, splitHeader } from "../../../kube/read/time-formats.ts";
 import {
   COLUMNS,
   type Column,
@@ -12,8 +12,8 @@ import {
   isTechnologyHeader,
   OBJECTIVE_COLUMNS,
   unitIn,
-} from "../../../scenario/init/table/columns.js";
-import { type Sheet, withCell, withHeader, withNewColumn } from "./sheet.js";
+} from "../../../scenario/init/table/columns.ts";
+import { type Sheet, withCell, withHeader, withNewColumn } from "./sheet.ts";
 
 interface ColumnWords {
   /** What the page calls the column. */

@@ -1,7 +1,7 @@
 /** What the page asks the engine about the services. */
-import type { TextFile } from "../../../kube/read/texts.js";
-import type { ColumnName } from "../../../scenario/init/table/columns.js";
-import type { Sheet } from "./sheet.js";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import type { ColumnName } from "../../../scenario/init/table/columns.ts";
+import type { Sheet } from "./sheet.ts";
 
 export interface ServicesRequest {
   readonly kind: "services";

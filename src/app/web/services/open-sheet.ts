@@ -1,13 +1,13 @@
 /** Divides the text of a table into a sheet, with the reader's own parser. It also does so if the reader refuses the table. */
-import { fromTextCell } from "../../../base/csv-text.js";
-import { withoutFence } from "../../../base/units/text.js";
-import { HEADER_LINE_MAX, recordsOf, SEPARATORS } from "../../../kube/read/csv.js";
-import type { TextFile } from "../../../kube/read/texts.js";
-import { COLUMNS, type ColumnName, columnNames } from "../../../scenario/init/table/columns.js";
-import { layoutOf } from "../../../scenario/init/table/layout.js";
-import { serviceHeaderOf } from "../../../scenario/init/table/table-files.js";
-import { withJoinedHeader } from "../../../scenario/init/table/two-row-header.js";
-import { emptySheet, isBlankRow, type Sheet, type SheetRow, writtenText } from "./sheet.js";
+import { fromTextCell } from "../../../base/csv-text.ts";
+import { withoutFence } from "../../../base/units/text.ts";
+import { HEADER_LINE_MAX, recordsOf, SEPARATORS } from "../../../kube/read/csv.ts";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import { COLUMNS, type ColumnName, columnNames } from "../../../scenario/init/table/columns.ts";
+import { layoutOf } from "../../../scenario/init/table/layout.ts";
+import { serviceHeaderOf } from "../../../scenario/init/table/table-files.ts";
+import { withJoinedHeader } from "../../../scenario/init/table/two-row-header.ts";
+import { emptySheet, isBlankRow, type Sheet, type SheetRow, writtenText } from "./sheet.ts";
 
 const LINE_END = /\r\n|\n|\r/;
 

@@ -1,6 +1,6 @@
 /** The products that a row can be, under the names by which people look for them. */
-import { BUILT_IN_PROFILES } from "../../../scenario/applications/registry.js";
-import type { Product } from "./messages.js";
+import { BUILT_IN_PROFILES } from "../../../scenario/applications/registry.ts";
+import type { Product } from "./messages.ts";
 
 export const STATELESS = "stateless";
 

@@ -2,9 +2,9 @@
  * Lets the calls to a service follow its name. The callers are noted before the first key is pressed, because on the way to
  * "db-2" a name can be that of another service.
  */
-import { named, spellingOf } from "../../../scenario/init/name.js";
-import type { RowReview, ServiceReview } from "./messages.js";
-import { type Sheet, withCell } from "./sheet.js";
+import { named, spellingOf } from "../../../scenario/init/name.ts";
+import type { RowReview, ServiceReview } from "./messages.ts";
+import { type Sheet, withCell } from "./sheet.ts";
 
 /** The reviews of a table's rows, by their ids. */
 export type RowReviews = ReadonlyMap<number, RowReview>;

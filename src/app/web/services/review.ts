@@ -1,22 +1,22 @@
 /** Reads the tables as `seatrial init` does, and puts each of its problems beside the cell, the row or the table that it is about. */
-import { present } from "../../../base/assert.js";
-import type { Problem } from "../../../base/problem.js";
-import { RETURN_RATIO_MAX, returnRatios } from "../../../cluster/discovery/rules/call-cycles.js";
-import type { KubernetesObject } from "../../../kube/api/objects.js";
-import { Problems } from "../../../kube/read/problems.js";
-import { NO_FILES, type TextFile, withTexts } from "../../../kube/read/texts.js";
-import { columnNames } from "../../../scenario/init/table/columns.js";
-import { environmentsOf } from "../../../scenario/init/table/environments.js";
-import { uncheckedRows } from "../../../scenario/init/table/layout.js";
-import { readTables, type TableService } from "../../../scenario/init/table/table.js";
-import { openTables, serviceHeaderOf } from "../../../scenario/init/table/table-files.js";
-import { withJoinedHeader } from "../../../scenario/init/table/two-row-header.js";
-import { unusedDurationColumns } from "../../../scenario/init/table/unused-durations.js";
-import { COLUMN_ORDER, isLeftOutHeader } from "./headers.js";
-import type { Note, RowNote, RowReview, TableReview } from "./messages.js";
-import { columnsOf, openedSheet } from "./open-sheet.js";
-import { reviewOfService } from "./service-review.js";
-import { isBlankRow, type SheetRow } from "./sheet.js";
+import { present } from "../../../base/assert.ts";
+import type { Problem } from "../../../base/problem.ts";
+import { RETURN_RATIO_MAX, returnRatios } from "../../../cluster/discovery/rules/call-cycles.ts";
+import type { KubernetesObject } from "../../../kube/api/objects.ts";
+import { Problems } from "../../../kube/read/problems.ts";
+import { NO_FILES, type TextFile, withTexts } from "../../../kube/read/texts.ts";
+import { columnNames } from "../../../scenario/init/table/columns.ts";
+import { environmentsOf } from "../../../scenario/init/table/environments.ts";
+import { uncheckedRows } from "../../../scenario/init/table/layout.ts";
+import { readTables, type TableService } from "../../../scenario/init/table/table.ts";
+import { openTables, serviceHeaderOf } from "../../../scenario/init/table/table-files.ts";
+import { withJoinedHeader } from "../../../scenario/init/table/two-row-header.ts";
+import { unusedDurationColumns } from "../../../scenario/init/table/unused-durations.ts";
+import { COLUMN_ORDER, isLeftOutHeader } from "./headers.ts";
+import type { Note, RowNote, RowReview, TableReview } from "./messages.ts";
+import { columnsOf, openedSheet } from "./open-sheet.ts";
+import { reviewOfService } from "./service-review.ts";
+import { isBlankRow, type SheetRow } from "./sheet.ts";
 
 /** `objects` are those of the manifests. */
 export function reviewTables(

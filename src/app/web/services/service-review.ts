@@ -1,19 +1,19 @@
 /** Says what the reader has made of the cells of one service, and what the user should look at. */
-import { isHashed } from "../../../base/display-names.js";
-import { formatDuration } from "../../../base/units/time.js";
-import { spellingOf } from "../../../scenario/init/name.js";
-import { given } from "../../../scenario/init/table/cells.js";
+import { isHashed } from "../../../base/display-names.ts";
+import { formatDuration } from "../../../base/units/time.ts";
+import { spellingOf } from "../../../scenario/init/name.ts";
+import { given } from "../../../scenario/init/table/cells.ts";
 import {
   type ColumnName,
   isObjectiveColumn,
   OBJECTIVE_COLUMNS,
-} from "../../../scenario/init/table/columns.js";
-import { storeIn } from "../../../scenario/init/table/databases.js";
-import { cpuText, memoryText } from "../../../scenario/init/table/manifests.js";
-import type { TableService } from "../../../scenario/init/table/table.js";
-import { technologyOf } from "../../../scenario/init/table/technologies.js";
-import type { RowNote, ServiceReview } from "./messages.js";
-import { STATELESS } from "./products.js";
+} from "../../../scenario/init/table/columns.ts";
+import { storeIn } from "../../../scenario/init/table/databases.ts";
+import { cpuText, memoryText } from "../../../scenario/init/table/manifests.ts";
+import type { TableService } from "../../../scenario/init/table/table.ts";
+import { technologyOf } from "../../../scenario/init/table/technologies.ts";
+import type { RowNote, ServiceReview } from "./messages.ts";
+import { STATELESS } from "./products.ts";
 
 /** Under a header such as "vCPU", the reader takes any number for cores. */
 const UNLIKELY_MILLICORES = 100_000;

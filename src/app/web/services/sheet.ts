@@ -2,10 +2,10 @@
  * The text of a table, divided into the cells that the page edits. The page writes it back after each edit, and the engine
  * then reads that text like any other file. A row that was not edited keeps its own text, and so does a whole table.
  */
-import { asTextCell } from "../../../base/csv-text.js";
-import { isDeepEqual } from "../../../base/units/plain-data.js";
-import type { TextFile } from "../../../kube/read/texts.js";
-import type { ColumnName } from "../../../scenario/init/table/columns.js";
+import { asTextCell } from "../../../base/csv-text.ts";
+import { isDeepEqual } from "../../../base/units/plain-data.ts";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import type { ColumnName } from "../../../scenario/init/table/columns.ts";
 
 export interface Sheet {
   readonly path: string;

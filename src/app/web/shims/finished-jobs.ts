@@ -5,9 +5,9 @@
  * A job's result depends only on what is sent to the worker, and all of that is in the key. A kept result can therefore
  * not be stale: a changed file, seed or option makes another job. Stopping the engine discards the results with it.
  */
-import { assert } from "../../../base/assert.js";
-import type { JobOutcome } from "../../../experiments/runner/pool.js";
-import { createHash } from "./sha256.js";
+import { assert } from "../../../base/assert.ts";
+import type { JobOutcome } from "../../../experiments/runner/pool.ts";
+import { createHash } from "./sha256.ts";
 
 /** Roughly what V8 needs for an object, and for each of its values. */
 const [OBJECT_BYTES, VALUE_BYTES] = [32, 8];

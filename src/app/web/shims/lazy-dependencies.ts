@@ -3,7 +3,7 @@ import * as cel from "@marcbachmann/cel-js";
 import { CsvError, parse } from "csv-parse/browser/esm/sync";
 import { unzipSync, zipSync } from "fflate";
 import picomatch from "picomatch";
-import type * as Original from "../../../kube/read/lazy-dependencies.js";
+import type * as Original from "../../../kube/read/lazy-dependencies.ts";
 
 export const loadCel: typeof Original.loadCel = () => cel;
 

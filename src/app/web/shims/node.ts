@@ -1,8 +1,8 @@
 /** Replaces node:crypto, node:os, node:url, node:util and node:v8 in the web page. */
 
-export { createHash } from "./sha256.js";
+export { createHash } from "./sha256.ts";
 /** Only folders on disk are locked. */
-export { unavailable as hostname } from "./unavailable.js";
+export { unavailable as hostname } from "./unavailable.ts";
 
 export function fileURLToPath(url: URL): string {
   return url.pathname;

@@ -1,5 +1,5 @@
 /** Replaces policies/load.ts in the web page, which cannot load code from files. */
-import type { PluginFactory } from "../../../policies/framework/plugin.js";
+import type { PluginFactory } from "../../../policies/framework/plugin.ts";
 
 export class PolicyFileError extends Error {
   override readonly name = "PolicyFileError";

@@ -1,2 +1,2 @@
 /** Replaces app/experiments/policy-plans.ts in the web page, which does not plan capacity. */
-export { unavailable as planPolicies } from "./unavailable.js";
+export { unavailable as planPolicies } from "./unavailable.ts";

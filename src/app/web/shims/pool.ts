@@ -3,14 +3,14 @@
  * current job fails, and a new worker takes its place.
  */
 
-import * as trials from "../../../check/trials/task.js";
-import type { JobOutcome, JobSet, PoolOptions } from "../../../experiments/runner/pool.js";
-import type { RunIndex } from "../../../experiments/runner/runs.js";
-import { type Simulation as RunSimulation, runJob } from "../../../experiments/runner/task.js";
-import { workerCount } from "../../../experiments/runner/worker-count.js";
-import { errorText, inSteps, PLAIN_CONTEXT } from "../../../experiments/runner/worker-messages.js";
-import * as sampling from "../../../placement/sampling/task.js";
-import { FinishedJobs } from "./finished-jobs.js";
+import * as trials from "../../../check/trials/task.ts";
+import type { JobOutcome, JobSet, PoolOptions } from "../../../experiments/runner/pool.ts";
+import type { RunIndex } from "../../../experiments/runner/runs.ts";
+import { type Simulation as RunSimulation, runJob } from "../../../experiments/runner/task.ts";
+import { workerCount } from "../../../experiments/runner/worker-count.ts";
+import { errorText, inSteps, PLAIN_CONTEXT } from "../../../experiments/runner/worker-messages.ts";
+import * as sampling from "../../../placement/sampling/task.ts";
+import { FinishedJobs } from "./finished-jobs.ts";
 
 /** The page has one script for all workers, so it runs the tasks of experiments, of the check and of sampling. */
 export type Simulation = RunSimulation | trials.TrialsTask | sampling.SamplingTask;

@@ -2,14 +2,14 @@
  * Replaces experiments/input/files.ts in the web page. The user's files are those that the page has sent, so the
  * page opens an experiment with the same code as the command line.
  */
-import { DEFAULT_KUBERNETES_VERSION } from "../../../kube/api/version.js";
-import type { FileSource } from "../../../kube/read/file-source.js";
-import { NO_FILES, type TextFile, withTexts } from "../../../kube/read/texts.js";
-import { POLICY_EXTENSIONS } from "../../../policies/policy-files.js";
-import { normalize } from "./path.js";
+import { DEFAULT_KUBERNETES_VERSION } from "../../../kube/api/version.ts";
+import type { FileSource } from "../../../kube/read/file-source.ts";
+import { NO_FILES, type TextFile, withTexts } from "../../../kube/read/texts.ts";
+import { POLICY_EXTENSIONS } from "../../../policies/policy-files.ts";
+import { normalize } from "./path.ts";
 
-export { recorded, withTexts } from "../../../kube/read/texts.js";
-export { unavailable as refuseToOverwrite, unavailable as writeFiles } from "./unavailable.js";
+export { recorded, withTexts } from "../../../kube/read/texts.ts";
+export { unavailable as refuseToOverwrite, unavailable as writeFiles } from "./unavailable.ts";
 
 let current: readonly TextFile[] = [];
 

@@ -1,5 +1,5 @@
 /** Replaces `kube/read/xlsx-thread.ts` in the web page, which has converted each workbook that it could (`table-readings.ts`). */
-import type * as Original from "../../../kube/read/xlsx-thread.js";
+import type * as Original from "../../../kube/read/xlsx-thread.ts";
 
 export const parseXlsx: typeof Original.parseXlsx = () => ({
   error:

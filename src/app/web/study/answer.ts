@@ -1,15 +1,15 @@
 /** Answers the requests of the frame of a study. */
 
-import { textAt } from "../../../base/units/plain-data.js";
-import { BadInput } from "../../../experiments/input/bad-input.js";
-import { textDiff } from "../../../remedies/patch/unified-diff.js";
-import { changedFolder } from "../changed-scenario.js";
-import { openFolder } from "../experiment.js";
-import type { RunChoice } from "../messages.js";
-import { normalize } from "../shims/path.js";
-import { ScenarioText } from "../values/scenario-text.js";
-import { carryOver } from "./carry-over.js";
-import { displayNamesOf } from "./documents.js";
+import { textAt } from "../../../base/units/plain-data.ts";
+import { BadInput } from "../../../experiments/input/bad-input.ts";
+import { textDiff } from "../../../remedies/patch/unified-diff.ts";
+import { changedFolder } from "../changed-scenario.ts";
+import { openFolder } from "../experiment.ts";
+import type { RunChoice } from "../messages.ts";
+import { normalize } from "../shims/path.ts";
+import { ScenarioText } from "../values/scenario-text.ts";
+import { carryOver } from "./carry-over.ts";
+import { displayNamesOf } from "./documents.ts";
 import type {
   ApplyChanges,
   Changed,
@@ -19,10 +19,10 @@ import type {
   StudyRequest,
   TakeBack,
   TakenBack,
-} from "./messages.js";
-import { overriddenRows, withTableCells } from "./overridden-rows.js";
-import { findStudy } from "./stored-study.js";
-import { withoutFixes } from "./take-back.js";
+} from "./messages.ts";
+import { overriddenRows, withTableCells } from "./overridden-rows.ts";
+import { findStudy } from "./stored-study.ts";
+import { withoutFixes } from "./take-back.ts";
 
 const AS_WRITTEN: RunChoice = {
   policies: [],

@@ -11,19 +11,19 @@
  * replicas, which is reported.
  */
 
-import { present } from "../../../base/assert.js";
-import { isDeepEqual } from "../../../base/units/plain-data.js";
-import type { TextFile } from "../../../kube/read/texts.js";
-import type { Folder } from "../messages.js";
-import { withTimeToRecover } from "../values/consequences.js";
-import { ScenarioText } from "../values/scenario-text.js";
-import { documentKey, documentsOf, SEPARATOR, type StudyDocument } from "./documents.js";
-import { documentName, lossText } from "./loss-text.js";
-import { withComments, withData } from "./merged-text.js";
-import type { Carried, CarryOver } from "./messages.js";
-import { withAssumptions, withMarkedValues } from "./placeholders.js";
-import { Renames } from "./renames.js";
-import { mapVersions, merged, mergedEntries, type Versions } from "./three-way.js";
+import { present } from "../../../base/assert.ts";
+import { isDeepEqual } from "../../../base/units/plain-data.ts";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import type { Folder } from "../messages.ts";
+import { withTimeToRecover } from "../values/consequences.ts";
+import { ScenarioText } from "../values/scenario-text.ts";
+import { documentKey, documentsOf, SEPARATOR, type StudyDocument } from "./documents.ts";
+import { documentName, lossText } from "./loss-text.ts";
+import { withComments, withData } from "./merged-text.ts";
+import type { Carried, CarryOver } from "./messages.ts";
+import { withAssumptions, withMarkedValues } from "./placeholders.ts";
+import { Renames } from "./renames.ts";
+import { mapVersions, merged, mergedEntries, type Versions } from "./three-way.ts";
 
 interface Context {
   /** As the user has it. */

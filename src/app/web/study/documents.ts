@@ -1,16 +1,16 @@
 /** Reads the YAML documents of a study's files, each with its own text. */
 
-import { type DisplayNames, displayNameOf } from "../../../base/display-names.js";
-import { isDeepEqual, listAt, mappingAt, textAt, withValue } from "../../../base/units/plain-data.js";
-import { BadInput } from "../../../experiments/input/bad-input.js";
-import type { TextFile } from "../../../kube/read/texts.js";
-import { readFullYaml } from "../../../kube/read/yaml.js";
-import { spliceYaml } from "../../../kube/read/yaml-splice.js";
-import { subjectOf } from "../../../kube/rules/workload-kinds.js";
-import { ROW_IMAGE, TABLE_FILES } from "../../../scenario/init/table/manifests.js";
-import { manifestsIn } from "../../../scenario/proposals.js";
-import type { Folder } from "../messages.js";
-import { ScenarioText } from "../values/scenario-text.js";
+import { type DisplayNames, displayNameOf } from "../../../base/display-names.ts";
+import { isDeepEqual, listAt, mappingAt, textAt, withValue } from "../../../base/units/plain-data.ts";
+import { BadInput } from "../../../experiments/input/bad-input.ts";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import { readFullYaml } from "../../../kube/read/yaml.ts";
+import { spliceYaml } from "../../../kube/read/yaml-splice.ts";
+import { subjectOf } from "../../../kube/rules/workload-kinds.ts";
+import { ROW_IMAGE, TABLE_FILES } from "../../../scenario/init/table/manifests.ts";
+import { manifestsIn } from "../../../scenario/proposals.ts";
+import type { Folder } from "../messages.ts";
+import { ScenarioText } from "../values/scenario-text.ts";
 
 export interface StudyDocument {
   /** It ends with a line feed. */

@@ -1,7 +1,7 @@
 /** Identifies the items of a list by what they are about, so that they can be found again after others were added or removed. */
 
-import { isMapping, textAt, valueAt } from "../../../base/units/plain-data.js";
-import type { YamlPath } from "../../../kube/read/yaml-document.js";
+import { isMapping, textAt, valueAt } from "../../../base/units/plain-data.ts";
+import type { YamlPath } from "../../../kube/read/yaml-document.ts";
 
 /** The fields that say what an item without a name is about. */
 const SUBJECTS = [

@@ -1,15 +1,15 @@
 /** Words a change that the merge has not kept. A value that the form has is named as there, and any other by its path. */
 
-import { mappingAt } from "../../../base/units/plain-data.js";
-import { flowText } from "../../../kube/read/yaml-layout.js";
-import type { ScenarioSpec } from "../../../scenario/schema/scenario.js";
-import { type Folder, GENERATED_FILE } from "../messages.js";
-import { choiceText, fieldName } from "../values/entries.js";
-import { formOf } from "../values/form.js";
-import { ownerOf } from "../values/subjects.js";
-import { displayNamesOf, documentKey, isScenario, isWorkload, rowName } from "./documents.js";
-import { keyedPath } from "./item-keys.js";
-import type { Loss } from "./three-way.js";
+import { mappingAt } from "../../../base/units/plain-data.ts";
+import { flowText } from "../../../kube/read/yaml-layout.ts";
+import type { ScenarioSpec } from "../../../scenario/schema/scenario.ts";
+import { type Folder, GENERATED_FILE } from "../messages.ts";
+import { choiceText, fieldName } from "../values/entries.ts";
+import { formOf } from "../values/form.ts";
+import { ownerOf } from "../values/subjects.ts";
+import { displayNamesOf, documentKey, isScenario, isWorkload, rowName } from "./documents.ts";
+import { keyedPath } from "./item-keys.ts";
+import type { Loss } from "./three-way.ts";
 
 /** A document that is being merged. */
 export interface MergedPlace {

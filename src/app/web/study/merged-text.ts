@@ -1,14 +1,14 @@
 /** Writes merged data into the text of the newly generated document, with the comments of both. */
 
-import { isDeepEqual, isMapping } from "../../../base/units/plain-data.js";
-import { readFullYaml, writeYaml } from "../../../kube/read/yaml.js";
-import type { YamlPath } from "../../../kube/read/yaml-document.js";
-import { scalarSpans } from "../../../kube/read/yaml-spans.js";
-import { spliceYaml } from "../../../kube/read/yaml-splice.js";
-import { MARK } from "../../../scenario/init/study/placeholder.js";
-import type { StudyDocument } from "./documents.js";
-import { keyedItems, keyedPath } from "./item-keys.js";
-import { allPlaceholderPaths } from "./placeholders.js";
+import { isDeepEqual, isMapping } from "../../../base/units/plain-data.ts";
+import { readFullYaml, writeYaml } from "../../../kube/read/yaml.ts";
+import type { YamlPath } from "../../../kube/read/yaml-document.ts";
+import { scalarSpans } from "../../../kube/read/yaml-spans.ts";
+import { spliceYaml } from "../../../kube/read/yaml-splice.ts";
+import { MARK } from "../../../scenario/init/study/placeholder.ts";
+import type { StudyDocument } from "./documents.ts";
+import { keyedItems, keyedPath } from "./item-keys.ts";
+import { allPlaceholderPaths } from "./placeholders.ts";
 
 export function withData(document: StudyDocument, data: unknown): StudyDocument {
   // A comment stays with its item only if no item changes while others are added or removed.

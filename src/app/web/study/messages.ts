@@ -1,7 +1,7 @@
 /** What the frame of a study asks the engine. None of these requests simulates a failure. */
 
-import type { TextFile } from "../../../kube/read/texts.js";
-import type { Change } from "../changes.js";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import type { Change } from "../changes.ts";
 
 export const FORM_STEPS = ["services", "sites", "values"] as const;
 export type FormStep = (typeof FORM_STEPS)[number];

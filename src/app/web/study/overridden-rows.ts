@@ -1,9 +1,9 @@
 /** A fix changes the manifests of a study and not its table, so the table alone could mislead. */
 
-import type { DisplayNames } from "../../../base/display-names.js";
-import { isDeepEqual, valueAt, withValue } from "../../../base/units/plain-data.js";
-import type { TextFile } from "../../../kube/read/texts.js";
-import type { YamlPath } from "../../../kube/read/yaml-document.js";
+import type { DisplayNames } from "../../../base/display-names.ts";
+import { isDeepEqual, valueAt, withValue } from "../../../base/units/plain-data.ts";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import type { YamlPath } from "../../../kube/read/yaml-document.ts";
 import {
   documentKey,
   documentsOf,
@@ -13,8 +13,8 @@ import {
   rowName,
   rowWorkloads,
   withObject,
-} from "./documents.js";
-import type { Override, RowCell } from "./messages.js";
+} from "./documents.ts";
+import type { Override, RowCell } from "./messages.ts";
 
 const REQUESTS = ["spec", "template", "spec", "containers", 0, "resources", "requests"];
 const COLUMNS: readonly { readonly column: string; readonly label: string; readonly path: YamlPath }[] = [

@@ -12,11 +12,11 @@ import {
   textAt,
   valueAt,
   withValue,
-} from "../../../base/units/plain-data.js";
-import type { YamlPath } from "../../../kube/read/yaml-document.js";
-import { type DeclaredAssumption, inventedPaths } from "../../../scenario/assumptions.js";
-import type { ScenarioSpec } from "../../../scenario/schema/scenario.js";
-import { fieldText, remainingAssumptions } from "../values/remaining.js";
+} from "../../../base/units/plain-data.ts";
+import type { YamlPath } from "../../../kube/read/yaml-document.ts";
+import { type DeclaredAssumption, inventedPaths } from "../../../scenario/assumptions.ts";
+import type { ScenarioSpec } from "../../../scenario/schema/scenario.ts";
+import { fieldText, remainingAssumptions } from "../values/remaining.ts";
 
 export class Placeholder {
   /** The entry of `spec.assumptions`. */

@@ -1,10 +1,10 @@
 /** Finds the sites, centres and services that have another name in the new study, or are no longer in it. */
 
-import { assert } from "../../../base/assert.js";
-import { isDeepEqual, isMapping, textAt, valueAt } from "../../../base/units/plain-data.js";
-import { centresOf, parseSites, type Site } from "../../../scenario/init/study/sites.js";
-import { isScenario, objectName, rowWorkloads } from "./documents.js";
-import type { GeneratedStudy } from "./messages.js";
+import { assert } from "../../../base/assert.ts";
+import { isDeepEqual, isMapping, textAt, valueAt } from "../../../base/units/plain-data.ts";
+import { centresOf, parseSites, type Site } from "../../../scenario/init/study/sites.ts";
+import { isScenario, objectName, rowWorkloads } from "./documents.ts";
+import type { GeneratedStudy } from "./messages.ts";
 
 /** The mappings of a scenario whose keys are names. */
 const KEYED_BY_NAME = ["members", "from", "weights", "displayNames"];

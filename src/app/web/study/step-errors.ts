@@ -1,9 +1,9 @@
 /** Errors that keep a study from being generated, with the step in which the user can correct them. */
-import type { InputMessage } from "../../../base/problem.js";
-import { capitalised } from "../../../base/words.js";
-import { formatMessage } from "../../../experiments/input/bad-input.js";
-import type { ShownError } from "../messages.js";
-import type { FormStep } from "./messages.js";
+import type { InputMessage } from "../../../base/problem.ts";
+import { capitalised } from "../../../base/words.ts";
+import { formatMessage } from "../../../experiments/input/bad-input.ts";
+import type { ShownError } from "../messages.ts";
+import type { FormStep } from "./messages.ts";
 
 export class StepErrors extends Error {
   override readonly name = "StepErrors";

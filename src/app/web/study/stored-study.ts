@@ -1,16 +1,16 @@
 /** Recognises a downloaded study, or one that `seatrial init` wrote, and finds what it was generated from. */
 
-import { kindOfFile } from "../../../experiments/input/file-kind.js";
-import { NO_FILES, type TextFile, withTexts } from "../../../kube/read/texts.js";
-import { SCENARIO_FILE } from "../../../scenario/init/starter.js";
-import { parseSites } from "../../../scenario/init/study/sites.js";
-import { hasServiceColumns, isTable } from "../../../scenario/init/table/table-files.js";
-import { parseScenario } from "../../../scenario/scenario.js";
-import type { ScenarioSpec } from "../../../scenario/schema/scenario.js";
-import { normalize } from "../shims/path.js";
-import { fieldsOfFolder } from "../values/enter.js";
-import { isFromTable } from "./documents.js";
-import type { FindStudy, FoundStudy, Recipe } from "./messages.js";
+import { kindOfFile } from "../../../experiments/input/file-kind.ts";
+import { NO_FILES, type TextFile, withTexts } from "../../../kube/read/texts.ts";
+import { SCENARIO_FILE } from "../../../scenario/init/starter.ts";
+import { parseSites } from "../../../scenario/init/study/sites.ts";
+import { hasServiceColumns, isTable } from "../../../scenario/init/table/table-files.ts";
+import { parseScenario } from "../../../scenario/scenario.ts";
+import type { ScenarioSpec } from "../../../scenario/schema/scenario.ts";
+import { normalize } from "../shims/path.ts";
+import { fieldsOfFolder } from "../values/enter.ts";
+import { isFromTable } from "./documents.ts";
+import type { FindStudy, FoundStudy, Recipe } from "./messages.ts";
 
 export function findStudy({ files, path }: FindStudy): FoundStudy {
   const from = withTexts(NO_FILES, "", files);

@@ -12,18 +12,18 @@ import {
   mappingAt,
   valueAt,
   withValue,
-} from "../../../base/units/plain-data.js";
-import type { TextFile } from "../../../kube/read/texts.js";
-import type { YamlPath } from "../../../kube/read/yaml-document.js";
-import { withoutOldLoadComments } from "../../../remedies/patch/same-work.js";
-import { inventedPaths, matchingPaths } from "../../../scenario/assumptions.js";
-import { manifestsIn } from "../../../scenario/proposals.js";
-import type { ProposedValue, ScenarioSpec } from "../../../scenario/schema/scenario.js";
-import { pathAsWritten } from "../../../scenario/spellings.js";
-import { scenariosFollowing } from "../values/consequences.js";
-import { ScenarioText } from "../values/scenario-text.js";
-import { withObject } from "./documents.js";
-import type { TakeBack } from "./messages.js";
+} from "../../../base/units/plain-data.ts";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import type { YamlPath } from "../../../kube/read/yaml-document.ts";
+import { withoutOldLoadComments } from "../../../remedies/patch/same-work.ts";
+import { inventedPaths, matchingPaths } from "../../../scenario/assumptions.ts";
+import { manifestsIn } from "../../../scenario/proposals.ts";
+import type { ProposedValue, ScenarioSpec } from "../../../scenario/schema/scenario.ts";
+import { pathAsWritten } from "../../../scenario/spellings.ts";
+import { scenariosFollowing } from "../values/consequences.ts";
+import { ScenarioText } from "../values/scenario-text.ts";
+import { withObject } from "./documents.ts";
+import type { TakeBack } from "./messages.ts";
 
 export function withoutFixes({ path, files, generated }: TakeBack): readonly TextFile[] {
   const bases = new ScenarioText({ id: "", path, files }).parsed().scenario?.document.baseFiles ?? [];

@@ -1,9 +1,9 @@
 /** Merges the user's changes to a generated document with those that a new table or new sites cause. See carry-over.ts. */
 
-import { isDeepEqual, isMapping, mappingAt } from "../../../base/units/plain-data.js";
-import { parseDuration } from "../../../base/units/time.js";
-import { fieldPath, keyedItems } from "./item-keys.js";
-import { Placeholder, plainData } from "./placeholders.js";
+import { isDeepEqual, isMapping, mappingAt } from "../../../base/units/plain-data.ts";
+import { parseDuration } from "../../../base/units/time.ts";
+import { fieldPath, keyedItems } from "./item-keys.ts";
+import { Placeholder, plainData } from "./placeholders.ts";
 
 /** A value that one version does not have is undefined. */
 export interface Versions<Value = unknown> {

@@ -1,13 +1,13 @@
 /** What must change together with a value, although the form has no field for it. */
 
-import { formatDuration } from "../../../base/units/time.js";
-import type { Model } from "../../../cluster/model/model.js";
-import type { TextFile } from "../../../kube/read/texts.js";
-import { settlingUs } from "../../../outages/settling.js";
-import type { StepInput } from "../../../scenario/schema/actors.js";
-import type { ScenarioSpec } from "../../../scenario/schema/scenario.js";
-import type { Folder } from "../messages.js";
-import { ScenarioText } from "./scenario-text.js";
+import { formatDuration } from "../../../base/units/time.ts";
+import type { Model } from "../../../cluster/model/model.ts";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import { settlingUs } from "../../../outages/settling.ts";
+import type { StepInput } from "../../../scenario/schema/actors.ts";
+import type { ScenarioSpec } from "../../../scenario/schema/scenario.ts";
+import type { Folder } from "../messages.ts";
+import { ScenarioText } from "./scenario-text.ts";
 
 /** For each store that has changed between asynchronous and synchronous replication: whether it now waits for a replica. */
 export type ChangedModes = ReadonlyMap<string, boolean>;

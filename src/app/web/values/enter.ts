@@ -1,24 +1,24 @@
 /** Writes the values of the form into the texts of the scenarios, or says which of them are invalid. */
 
-import { present } from "../../../base/assert.js";
-import { mappingAt, valueAt, withValue } from "../../../base/units/plain-data.js";
-import type { YamlPath } from "../../../kube/read/yaml-document.js";
-import { scalarSpans } from "../../../kube/read/yaml-spans.js";
-import { textDiff } from "../../../remedies/patch/unified-diff.js";
-import { inventedPaths, placeholderTexts } from "../../../scenario/assumptions.js";
-import { MARK } from "../../../scenario/init/study/placeholder.js";
-import type { ScenarioSpec } from "../../../scenario/schema/scenario.js";
-import { pathAsWritten } from "../../../scenario/spellings.js";
-import type { Folder } from "../messages.js";
-import { changedModes, withInheritedModes, withStepsFor, withTimeToRecover } from "./consequences.js";
-import { isWithin, type ValueField } from "./fields.js";
-import { formOf, openedStudy } from "./form.js";
-import { withLabels } from "./labels.js";
-import type { Entered, ValueEntries } from "./messages.js";
-import { remainingAssumptions } from "./remaining.js";
-import type { ScenarioText } from "./scenario-text.js";
-import { shortageOf } from "./shortage.js";
-import { writtenValue } from "./units.js";
+import { present } from "../../../base/assert.ts";
+import { mappingAt, valueAt, withValue } from "../../../base/units/plain-data.ts";
+import type { YamlPath } from "../../../kube/read/yaml-document.ts";
+import { scalarSpans } from "../../../kube/read/yaml-spans.ts";
+import { textDiff } from "../../../remedies/patch/unified-diff.ts";
+import { inventedPaths, placeholderTexts } from "../../../scenario/assumptions.ts";
+import { MARK } from "../../../scenario/init/study/placeholder.ts";
+import type { ScenarioSpec } from "../../../scenario/schema/scenario.ts";
+import { pathAsWritten } from "../../../scenario/spellings.ts";
+import type { Folder } from "../messages.ts";
+import { changedModes, withInheritedModes, withStepsFor, withTimeToRecover } from "./consequences.ts";
+import { isWithin, type ValueField } from "./fields.ts";
+import { formOf, openedStudy } from "./form.ts";
+import { withLabels } from "./labels.ts";
+import type { Entered, ValueEntries } from "./messages.ts";
+import { remainingAssumptions } from "./remaining.ts";
+import type { ScenarioText } from "./scenario-text.ts";
+import { shortageOf } from "./shortage.ts";
+import { writtenValue } from "./units.ts";
 
 /** A field with the text that the user has changed or confirmed. */
 type Entry = ValueField & { readonly typed: string };

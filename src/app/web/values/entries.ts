@@ -1,9 +1,9 @@
 /** What the form shows of its fields, given what the user has entered so far. */
 
-import { CURRENCY } from "../../../kube/machines/currencies.js";
-import type { ValueField } from "./fields.js";
-import { CURRENCY_FIELD, type ValueEntries } from "./messages.js";
-import { PLAIN_NUMBER } from "./units.js";
+import { CURRENCY } from "../../../kube/machines/currencies.ts";
+import type { ValueField } from "./fields.ts";
+import { CURRENCY_FIELD, type ValueEntries } from "./messages.ts";
+import { PLAIN_NUMBER } from "./units.ts";
 
 const CHOICES: Readonly<Record<string, string>> = {
   async: "asynchronous",

@@ -1,18 +1,18 @@
 /** Finds the values of the table of placeholders in a scenario, as the fields of a form. */
 
-import { present } from "../../../base/assert.js";
-import type { DisplayNames } from "../../../base/display-names.js";
-import { isMapping, mappingAt, valueAt } from "../../../base/units/plain-data.js";
-import { listText } from "../../../base/words.js";
-import type { ApplicationModel } from "../../../cluster/applications/rules/model.js";
-import type { YamlPath } from "../../../kube/read/yaml-document.js";
-import { inventedPaths, matchingPaths } from "../../../scenario/assumptions.js";
-import { INHERIT } from "../../../scenario/extends/inherited-times.js";
-import { PLACEHOLDERS, type Placeholder } from "../../../scenario/init/study/placeholder-table.js";
-import { fullReference } from "../../../scenario/scalars.js";
-import type { ScenarioSpec } from "../../../scenario/schema/scenario.js";
-import { ownerOf, type Row, rowOf } from "./subjects.js";
-import { shownText } from "./units.js";
+import { present } from "../../../base/assert.ts";
+import type { DisplayNames } from "../../../base/display-names.ts";
+import { isMapping, mappingAt, valueAt } from "../../../base/units/plain-data.ts";
+import { listText } from "../../../base/words.ts";
+import type { ApplicationModel } from "../../../cluster/applications/rules/model.ts";
+import type { YamlPath } from "../../../kube/read/yaml-document.ts";
+import { inventedPaths, matchingPaths } from "../../../scenario/assumptions.ts";
+import { INHERIT } from "../../../scenario/extends/inherited-times.ts";
+import { PLACEHOLDERS, type Placeholder } from "../../../scenario/init/study/placeholder-table.ts";
+import { fullReference } from "../../../scenario/scalars.ts";
+import type { ScenarioSpec } from "../../../scenario/schema/scenario.ts";
+import { ownerOf, type Row, rowOf } from "./subjects.ts";
+import { shownText } from "./units.ts";
 
 /** The values of the scenarios that extend the study have the last three. */
 export type Section = Placeholder["group"] | "Damage" | "Slowness" | "Layouts";

@@ -1,21 +1,21 @@
 /** Collects the values of a study, and of the scenarios that extend it, into one form. */
 
-import type { DisplayNames } from "../../../base/display-names.js";
-import { listText } from "../../../base/words.js";
-import type { Model } from "../../../cluster/model/model.js";
-import { kindOfFile } from "../../../experiments/input/file-kind.js";
-import { NO_FILES, withTexts } from "../../../kube/read/texts.js";
-import { PLACEHOLDERS } from "../../../scenario/init/study/placeholder-table.js";
-import { sourceEntries } from "../../../scenario/rendered-sources.js";
-import { fullReference } from "../../../scenario/scalars.js";
-import type { ScenarioSpec } from "../../../scenario/schema/scenario.js";
-import type { Folder } from "../messages.js";
-import { isFromTable } from "../study/documents.js";
-import { type FieldSource, type Section, type ValueField, valueFields } from "./fields.js";
-import { labelFields } from "./labels.js";
-import type { RowObjective, ValuesForm } from "./messages.js";
-import { ScenarioText } from "./scenario-text.js";
-import { failuresText, shownName } from "./subjects.js";
+import type { DisplayNames } from "../../../base/display-names.ts";
+import { listText } from "../../../base/words.ts";
+import type { Model } from "../../../cluster/model/model.ts";
+import { kindOfFile } from "../../../experiments/input/file-kind.ts";
+import { NO_FILES, withTexts } from "../../../kube/read/texts.ts";
+import { PLACEHOLDERS } from "../../../scenario/init/study/placeholder-table.ts";
+import { sourceEntries } from "../../../scenario/rendered-sources.ts";
+import { fullReference } from "../../../scenario/scalars.ts";
+import type { ScenarioSpec } from "../../../scenario/schema/scenario.ts";
+import type { Folder } from "../messages.ts";
+import { isFromTable } from "../study/documents.ts";
+import { type FieldSource, type Section, type ValueField, valueFields } from "./fields.ts";
+import { labelFields } from "./labels.ts";
+import type { RowObjective, ValuesForm } from "./messages.ts";
+import { ScenarioText } from "./scenario-text.ts";
+import { failuresText, shownName } from "./subjects.ts";
 
 export interface OpenedStudy {
   readonly main: ScenarioText;

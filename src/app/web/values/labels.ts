@@ -1,7 +1,7 @@
 /** The fields of the form that only label the results. A file need not have them, so an empty one is left out. */
-import { mappingAt, valueAt, withValue } from "../../../base/units/plain-data.js";
-import type { ValueField } from "./fields.js";
-import { CURRENCY_FIELD, type ValueEntries } from "./messages.js";
+import { mappingAt, valueAt, withValue } from "../../../base/units/plain-data.ts";
+import type { ValueField } from "./fields.ts";
+import { CURRENCY_FIELD, type ValueEntries } from "./messages.ts";
 
 const LABELS = [
   {

@@ -1,7 +1,7 @@
 /** What the page asks the engine about the values of a study. Neither request simulates anything. */
 
-import type { TextFile } from "../../../kube/read/texts.js";
-import type { ValueField } from "./fields.js";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import type { ValueField } from "./fields.ts";
 
 /** The text of each field that the user has changed or confirmed, by its identifier. */
 export type ValueEntries = Readonly<Record<string, string>>;

@@ -1,12 +1,12 @@
 /** Narrows an assumption to the values that the user has not entered, because its pattern would still match a confirmed one. */
 
-import { isDeepEqual, listAt, textAt } from "../../../base/units/plain-data.js";
-import { nameText } from "../../../base/words.js";
-import type { YamlPath } from "../../../kube/read/yaml-document.js";
-import { type DeclaredAssumption, inventedPaths } from "../../../scenario/assumptions.js";
-import { ABOUT_ENTRIES, ABOUT_REQUESTS, WRITES } from "../../../scenario/invented-rates.js";
-import type { ScenarioSpec } from "../../../scenario/schema/scenario.js";
-import { isExtending, isWithin } from "./fields.js";
+import { isDeepEqual, listAt, textAt } from "../../../base/units/plain-data.ts";
+import { nameText } from "../../../base/words.ts";
+import type { YamlPath } from "../../../kube/read/yaml-document.ts";
+import { type DeclaredAssumption, inventedPaths } from "../../../scenario/assumptions.ts";
+import { ABOUT_ENTRIES, ABOUT_REQUESTS, WRITES } from "../../../scenario/invented-rates.ts";
+import type { ScenarioSpec } from "../../../scenario/schema/scenario.ts";
+import { isExtending, isWithin } from "./fields.ts";
 
 export function remainingAssumptions(
   assumption: DeclaredAssumption,

@@ -1,18 +1,18 @@
 /** One scenario file of a folder, without what it inherits, for reading and editing. */
 
-import { assert, present } from "../../../base/assert.js";
-import type { Problem } from "../../../base/problem.js";
-import { valueAt, withValue } from "../../../base/units/plain-data.js";
-import type { Model, ScenarioModel } from "../../../cluster/model/model.js";
-import { kindOfFile } from "../../../experiments/input/file-kind.js";
-import { Problems, showValue } from "../../../kube/read/problems.js";
-import { NO_FILES, withTexts } from "../../../kube/read/texts.js";
-import { spliceYaml } from "../../../kube/read/yaml-splice.js";
-import { compile } from "../../../scenario/compile/compile.js";
-import { readOnlyDocument } from "../../../scenario/only-document.js";
-import { parseScenario } from "../../../scenario/scenario.js";
-import type { ScenarioSpec } from "../../../scenario/schema/scenario.js";
-import type { Folder } from "../messages.js";
+import { assert, present } from "../../../base/assert.ts";
+import type { Problem } from "../../../base/problem.ts";
+import { valueAt, withValue } from "../../../base/units/plain-data.ts";
+import type { Model, ScenarioModel } from "../../../cluster/model/model.ts";
+import { kindOfFile } from "../../../experiments/input/file-kind.ts";
+import { Problems, showValue } from "../../../kube/read/problems.ts";
+import { NO_FILES, withTexts } from "../../../kube/read/texts.ts";
+import { spliceYaml } from "../../../kube/read/yaml-splice.ts";
+import { compile } from "../../../scenario/compile/compile.ts";
+import { readOnlyDocument } from "../../../scenario/only-document.ts";
+import { parseScenario } from "../../../scenario/scenario.ts";
+import type { ScenarioSpec } from "../../../scenario/schema/scenario.ts";
+import type { Folder } from "../messages.ts";
 
 interface CompiledText {
   readonly scenario: ScenarioModel | undefined;

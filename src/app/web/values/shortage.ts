@@ -1,12 +1,12 @@
 /** Finds the pods that fit on no node even without a failure. It only schedules them, so no time is simulated. */
 
-import { lacksCapacity } from "../../../base/metrics/pending-reasons.js";
-import { countText, listText } from "../../../base/words.js";
-import type { ScenarioModel } from "../../../cluster/model/model.js";
-import { isWorkload, workloadSize } from "../../../kube/rules/workload-kinds.js";
-import { workloadOfPod } from "../../../placement/pools/demand.js";
-import { PlanCluster } from "../../../placement/pools/plan-cluster.js";
-import { shownName } from "./subjects.js";
+import { lacksCapacity } from "../../../base/metrics/pending-reasons.ts";
+import { countText, listText } from "../../../base/words.ts";
+import type { ScenarioModel } from "../../../cluster/model/model.ts";
+import { isWorkload, workloadSize } from "../../../kube/rules/workload-kinds.ts";
+import { workloadOfPod } from "../../../placement/pools/demand.ts";
+import { PlanCluster } from "../../../placement/pools/plan-cluster.ts";
+import { shownName } from "./subjects.ts";
 
 /** The form asks after every pause in typing, and more would delay its answer. */
 const PODS_AND_NODES_MAX = 3_000;

@@ -1,12 +1,12 @@
 /** Reads the rows of the form for the sites, which may be half typed. */
-import { capitalised } from "../../../base/words.js";
+import { capitalised } from "../../../base/words.ts";
 import {
   centresOf,
   problemsOf,
   type Site,
   siteOf,
   spreadMembers,
-} from "../../../scenario/init/study/sites.js";
+} from "../../../scenario/init/study/sites.ts";
 
 export interface SiteRow {
   readonly name: string;

@@ -1,15 +1,15 @@
 /** Says what a value of a scenario belongs to, such as a node pool or a store, with the names that the user gave. */
 
-import { present } from "../../../base/assert.js";
-import { type DisplayNames, displayNameOf } from "../../../base/display-names.js";
-import { selectorsText } from "../../../base/failures/failure-selectors.js";
-import { isDeepEqual, mappingAt, valueAt } from "../../../base/units/plain-data.js";
-import { capitalised, listText, nameText } from "../../../base/words.js";
-import type { YamlPath } from "../../../kube/read/yaml-document.js";
-import { RANSOMWARE } from "../../../scenario/init/study/placeholder-table.js";
-import { selectorsOf } from "../../../scenario/objectives.js";
-import { fullReference } from "../../../scenario/scalars.js";
-import type { ScenarioSpec } from "../../../scenario/schema/scenario.js";
+import { present } from "../../../base/assert.ts";
+import { type DisplayNames, displayNameOf } from "../../../base/display-names.ts";
+import { selectorsText } from "../../../base/failures/failure-selectors.ts";
+import { isDeepEqual, mappingAt, valueAt } from "../../../base/units/plain-data.ts";
+import { capitalised, listText, nameText } from "../../../base/words.ts";
+import type { YamlPath } from "../../../kube/read/yaml-document.ts";
+import { RANSOMWARE } from "../../../scenario/init/study/placeholder-table.ts";
+import { selectorsOf } from "../../../scenario/objectives.ts";
+import { fullReference } from "../../../scenario/scalars.ts";
+import type { ScenarioSpec } from "../../../scenario/schema/scenario.ts";
 
 type Objective = NonNullable<ScenarioSpec["objectives"]>[number];
 

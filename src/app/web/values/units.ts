@@ -1,6 +1,6 @@
 /** Converts between the values of a scenario and the text of a field, which shows its unit beside it. */
-import { compactDuration, parseDuration } from "../../../base/units/time.js";
-import { type Placeholder, UNITS } from "../../../scenario/init/study/placeholder-table.js";
+import { compactDuration, parseDuration } from "../../../base/units/time.ts";
+import { type Placeholder, UNITS } from "../../../scenario/init/study/placeholder-table.ts";
 
 export const PLAIN_NUMBER = /^-?(?:\d+\.?\d*|\.\d+)$/;
 

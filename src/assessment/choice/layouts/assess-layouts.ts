@@ -4,16 +4,16 @@
  * cheapest then leads, and is challenged in turn.
  */
 
-import type { FollowUpOptions } from "../../../experiments/execution/kind.js";
-import type { Version } from "../../../experiments/input/derived-scenario.js";
-import type { OpenedScenario } from "../../../experiments/input/open-scenario.js";
-import { withDerivedScenario } from "../../../scenario/scenario.js";
-import { type ChallengeRecord, challengeAlone } from "../../assess.js";
-import { fails } from "../../label.js";
-import { judgeLayouts } from "./layout-judgement.js";
-import { rankLayouts } from "./layout-ranking.js";
-import type { LayoutsView } from "./layouts-view.js";
-import { withWorstLosses } from "./worst-losses.js";
+import type { FollowUpOptions } from "../../../experiments/execution/kind.ts";
+import type { Version } from "../../../experiments/input/derived-scenario.ts";
+import type { OpenedScenario } from "../../../experiments/input/open-scenario.ts";
+import { withDerivedScenario } from "../../../scenario/scenario.ts";
+import { type ChallengeRecord, challengeAlone } from "../../assess.ts";
+import { fails } from "../../label.ts";
+import { judgeLayouts } from "./layout-judgement.ts";
+import { rankLayouts } from "./layout-ranking.ts";
+import type { LayoutsView } from "./layouts-view.ts";
+import { withWorstLosses } from "./worst-losses.ts";
 
 /** Returns the leaders. If a miss of any layout fails the command, each that has not failed yet is a contender too. */
 export function contendingLayouts(view: LayoutsView, areAllJudged: boolean): string[] {

@@ -7,32 +7,32 @@
  * loss of a. If it has none in any run, the objective is evaluated under both, so that it does not silently disappear.
  */
 
-import type { CompactRun } from "../../../base/metrics/replication.js";
-import type { Problem } from "../../../base/problem.js";
-import type { CommitLatency } from "../../../cluster/etcd/commit-latency.js";
-import type { VariantVerdict } from "../../../experiments/execution/kind.js";
-import type { ExperimentHeader } from "../../../experiments/runner/experiment.js";
-import { narrowedTo, type ObjectiveContext } from "../../../experiments/runner/objective-context.js";
+import type { CompactRun } from "../../../base/metrics/replication.ts";
+import type { Problem } from "../../../base/problem.ts";
+import type { CommitLatency } from "../../../cluster/etcd/commit-latency.ts";
+import type { VariantVerdict } from "../../../experiments/execution/kind.ts";
+import type { ExperimentHeader } from "../../../experiments/runner/experiment.ts";
+import { narrowedTo, type ObjectiveContext } from "../../../experiments/runner/objective-context.ts";
 import {
   evaluateObjectives,
   isUntested,
   untestedVerdicts,
   type Verdict,
-} from "../../../experiments/runner/objectives.js";
-import type { RunSummary } from "../../../experiments/runner/task.js";
-import { injectedIn } from "../../../experiments/statistics/failure-runs.js";
-import { type SummaryRow, summarise } from "../../../experiments/statistics/summary.js";
-import { wasDownBefore } from "../../../outages/recovery-time.js";
-import { factsUnder, type TrialFacts } from "../../../outages/trial-facts.js";
-import type { Objective } from "../../../scenario/objectives.js";
-import type { ChallengeRecord } from "../../challenge/challenge.js";
-import { numberedRuns } from "../../challenge/chosen-runs.js";
-import { findingsUnder, openMisses } from "../../challenge/risk-reasons.js";
-import type { PlacementFindings } from "../../challenge/risks.js";
-import { recoveryTable } from "../../judgement/recovery-table.js";
-import type { ScenarioResults } from "../../scenario-results.js";
-import type { LayoutSketch } from "./layout-sketch.js";
-import type { LayoutView } from "./layouts-view.js";
+} from "../../../experiments/runner/objectives.ts";
+import type { RunSummary } from "../../../experiments/runner/task.ts";
+import { injectedIn } from "../../../experiments/statistics/failure-runs.ts";
+import { type SummaryRow, summarise } from "../../../experiments/statistics/summary.ts";
+import { wasDownBefore } from "../../../outages/recovery-time.ts";
+import { factsUnder, type TrialFacts } from "../../../outages/trial-facts.ts";
+import type { Objective } from "../../../scenario/objectives.ts";
+import type { ChallengeRecord } from "../../challenge/challenge.ts";
+import { numberedRuns } from "../../challenge/chosen-runs.ts";
+import { findingsUnder, openMisses } from "../../challenge/risk-reasons.ts";
+import type { PlacementFindings } from "../../challenge/risks.ts";
+import { recoveryTable } from "../../judgement/recovery-table.ts";
+import type { ScenarioResults } from "../../scenario-results.ts";
+import type { LayoutSketch } from "./layout-sketch.ts";
+import type { LayoutView } from "./layouts-view.ts";
 
 /** What a layout's file says. It is plain data, which a shard stores. */
 export interface DescribedLayout {

@@ -6,22 +6,22 @@
  * PASS without the flag, and a FAIL with it.
  */
 
-import { unmodelledRecord } from "../../../base/released-problems.js";
-import type { ChallengeRecord } from "../../challenge/challenge.js";
-import { withReasons } from "../../judgement/judge.js";
+import { unmodelledRecord } from "../../../base/released-problems.ts";
+import type { ChallengeRecord } from "../../challenge/challenge.ts";
+import { withReasons } from "../../judgement/judge.ts";
 import {
   inputReasons,
   interruptionReasons,
   RUN_ERROR,
   UNRELIABLE_CHOICE,
-} from "../../judgement/judge-scenario.js";
-import { missingChallenge, type Reason } from "../../judgement/reasons.js";
-import { statusOf } from "../../label.js";
-import { asCandidate, joinedEvidence } from "../candidates.js";
-import type { DescribedLayout } from "./evaluate-layout.js";
-import { judgeLayouts } from "./layout-judgement.js";
-import { isRanked, rankLayouts } from "./layout-ranking.js";
-import type { LayoutsView, LayoutView } from "./layouts-view.js";
+} from "../../judgement/judge-scenario.ts";
+import { missingChallenge, type Reason } from "../../judgement/reasons.ts";
+import { statusOf } from "../../label.ts";
+import { asCandidate, joinedEvidence } from "../candidates.ts";
+import type { DescribedLayout } from "./evaluate-layout.ts";
+import { judgeLayouts } from "./layout-judgement.ts";
+import { isRanked, rankLayouts } from "./layout-ranking.ts";
+import type { LayoutsView, LayoutView } from "./layouts-view.ts";
 
 export interface LayoutComparison {
   readonly layouts: readonly DescribedLayout[];

@@ -5,13 +5,13 @@
  * win, so an unknown value either counts as the worst, or turns the criterion off for all layouts.
  */
 
-import { SUBJECT_FORMS } from "../../../base/metrics/metric-definition.js";
-import { sumOf } from "../../../base/units/lists.js";
-import { SECOND, YEAR } from "../../../base/units/time.js";
-import { type Criterion, measured, meetingObjectives } from "../../../experiments/statistics/choice.js";
-import { isClearlyLower } from "../../../experiments/statistics/clearly-better.js";
-import { commonCurrency } from "../../../kube/machines/currencies.js";
-import { isMissedIn } from "./layout-judgement.js";
+import { SUBJECT_FORMS } from "../../../base/metrics/metric-definition.ts";
+import { sumOf } from "../../../base/units/lists.ts";
+import { SECOND, YEAR } from "../../../base/units/time.ts";
+import { type Criterion, measured, meetingObjectives } from "../../../experiments/statistics/choice.ts";
+import { isClearlyLower } from "../../../experiments/statistics/clearly-better.ts";
+import { commonCurrency } from "../../../kube/machines/currencies.ts";
+import { isMissedIn } from "./layout-judgement.ts";
 import {
   carriedFraction,
   cellOf,
@@ -21,9 +21,9 @@ import {
   lossesOf,
   OUTAGES,
   outcomeOf,
-} from "./layout-outcomes.js";
-import type { LayoutCell, LayoutView } from "./layouts-view.js";
-import type { RatedLayout } from "./rated-layout.js";
+} from "./layout-outcomes.ts";
+import type { LayoutCell, LayoutView } from "./layouts-view.ts";
+import type { RatedLayout } from "./rated-layout.ts";
 
 /** What a criterion is about. The report names it as the ground of the choice. */
 export type LayoutMerit =

@@ -6,7 +6,7 @@
  * missed, but none is shown to hold either. {@link isMissedIn} counts that like a miss, so that the layout cannot win by it.
  */
 
-import { present } from "../../../base/assert.js";
+import { present } from "../../../base/assert.ts";
 import {
   combined,
   type Judgement,
@@ -14,14 +14,14 @@ import {
   ofCandidate,
   type PolicyOutcome,
   withReasons,
-} from "../../judgement/judge.js";
-import { outcomesIn, requirementsIn } from "../../judgement/judge-scenario.js";
-import { judgeOutcomes } from "../../judgement/outcomes.js";
-import type { ReasonKind } from "../../judgement/reasons.js";
-import { requiresAnything } from "../../judgement/requirements.js";
-import { fails } from "../../label.js";
-import { hasVerdicts } from "./layout-outcomes.js";
-import type { LayoutCell, LayoutsView, LayoutView } from "./layouts-view.js";
+} from "../../judgement/judge.ts";
+import { outcomesIn, requirementsIn } from "../../judgement/judge-scenario.ts";
+import { judgeOutcomes } from "../../judgement/outcomes.ts";
+import type { ReasonKind } from "../../judgement/reasons.ts";
+import { requiresAnything } from "../../judgement/requirements.ts";
+import { fails } from "../../label.ts";
+import { hasVerdicts } from "./layout-outcomes.ts";
+import type { LayoutCell, LayoutsView, LayoutView } from "./layouts-view.ts";
 
 /** A layout of which nothing is required does not affect the label. Its harms are what the table compares. */
 export function judgeLayouts({ layouts }: Pick<LayoutsView, "layouts">): Judgement {

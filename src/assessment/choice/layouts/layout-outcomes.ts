@@ -2,10 +2,10 @@
  * Reads how a layout fares under one failure. The outcome is reduced to its worst shortfall, such as a lost quorum, so that
  * layouts of any shape can be compared on one scale.
  */
-import { hasLostData } from "../../../outages/data-losses.js";
-import { finalFraction } from "../../../outages/timeline.js";
-import { type FailureOutcome, type StoreOutcome, worstCourse } from "../../../outages/types.js";
-import type { LayoutCell, LayoutsView, LayoutView } from "./layouts-view.js";
+import { hasLostData } from "../../../outages/data-losses.ts";
+import { finalFraction } from "../../../outages/timeline.ts";
+import { type FailureOutcome, type StoreOutcome, worstCourse } from "../../../outages/types.ts";
+import type { LayoutCell, LayoutsView, LayoutView } from "./layouts-view.ts";
 
 /** What can be wrong with a layout after a failure, from the worst to the least. */
 export const SHORTFALLS = [

@@ -13,8 +13,8 @@
  * 3. They cost 2,190 and 4,380 a month, so `six-nodes` is removed by `price`, and `three-nodes` is chosen.
  */
 
-import { type Choice, chooseByCriteria } from "../../../experiments/statistics/choice.js";
-import { keepingRules } from "../kept-rules.js";
+import { type Choice, chooseByCriteria } from "../../../experiments/statistics/choice.ts";
+import { keepingRules } from "../kept-rules.ts";
 import {
   equallyTested,
   fastestRecovery,
@@ -28,10 +28,10 @@ import {
   leastDowntime,
   lowestPrice,
   mostCapacityLeft,
-} from "./layout-criteria.js";
-import { cellOf, failuresOf, hasClusters, hasVerdicts, OUTAGES } from "./layout-outcomes.js";
-import type { LayoutsView } from "./layouts-view.js";
-import { hasRates, type RatedLayout, rateLayout } from "./rated-layout.js";
+} from "./layout-criteria.ts";
+import { cellOf, failuresOf, hasClusters, hasVerdicts, OUTAGES } from "./layout-outcomes.ts";
+import type { LayoutsView } from "./layouts-view.ts";
+import { hasRates, type RatedLayout, rateLayout } from "./rated-layout.ts";
 
 /** `chosen` is empty if no layout is ranked. `ranked` ends with those that are not. */
 export interface LayoutRanking extends Choice<RatedLayout, LayoutMerit> {

@@ -3,9 +3,9 @@
  * They form a table, with a cell for each layout under each of its failures.
  */
 
-import type { CommitLatency } from "../../../cluster/etcd/commit-latency.js";
-import type { ScenarioResults } from "../../scenario-results.js";
-import type { LayoutSketch } from "./layout-sketch.js";
+import type { CommitLatency } from "../../../cluster/etcd/commit-latency.ts";
+import type { ScenarioResults } from "../../scenario-results.ts";
+import type { LayoutSketch } from "./layout-sketch.ts";
 
 export interface LayoutView {
   readonly name: string;

@@ -1,11 +1,11 @@
 /** Sums up a layout under the failures on which it can be compared with the others. The criteria read these values. */
 
-import type { FailureOutcome, ServiceYear } from "../../../outages/types.js";
-import { yearlyAvailability } from "../../../outages/yearly.js";
-import { brokenRulesIn, ruleRows } from "../../judgement/isolation.js";
-import { type RuleRecord, ruleRecordOf } from "../kept-rules.js";
-import { cellOf, hasShortfall, hasVerdicts, OUTAGES, outcomeOf } from "./layout-outcomes.js";
-import type { LayoutCell, LayoutsView, LayoutView } from "./layouts-view.js";
+import type { FailureOutcome, ServiceYear } from "../../../outages/types.ts";
+import { yearlyAvailability } from "../../../outages/yearly.ts";
+import { brokenRulesIn, ruleRows } from "../../judgement/isolation.ts";
+import { type RuleRecord, ruleRecordOf } from "../kept-rules.ts";
+import { cellOf, hasShortfall, hasVerdicts, OUTAGES, outcomeOf } from "./layout-outcomes.ts";
+import type { LayoutCell, LayoutsView, LayoutView } from "./layouts-view.ts";
 
 export interface RatedLayout extends LayoutView {
   /** Whether each shared failure has a finished run. Other layouts are not ranked. */

@@ -9,11 +9,11 @@
  * "a cluster lost", which has the results of its worse loss, and lists both in `worstOf`.
  */
 
-import type { FailureClass } from "../../../base/failures/failure-selectors.js";
-import { isMissedIn } from "./layout-judgement.js";
-import { outcomeOf, severityOf } from "./layout-outcomes.js";
-import type { LayoutCell, LayoutsView, LayoutView } from "./layouts-view.js";
-import { hasRates } from "./rated-layout.js";
+import type { FailureClass } from "../../../base/failures/failure-selectors.ts";
+import { isMissedIn } from "./layout-judgement.ts";
+import { outcomeOf, severityOf } from "./layout-outcomes.ts";
+import type { LayoutCell, LayoutsView, LayoutView } from "./layouts-view.ts";
+import { hasRates } from "./rated-layout.ts";
 
 export function withWorstLosses(view: LayoutsView): LayoutsView {
   if (view.isEachFailure !== true) return view;

@@ -14,23 +14,23 @@
  * data, so a merged result equals that of a single process.
  */
 
-import type { CompactRun } from "../../../base/metrics/replication.js";
-import type { Version } from "../../../experiments/input/derived-scenario.js";
-import type { RunOutcome } from "../../../experiments/runner/runs.js";
-import { type LossKind, lossKindsOf } from "../../../outages/loss-kinds.js";
-import type { Survival } from "../../../outages/survivals.js";
-import { assess } from "../../assess.js";
-import type { AssessedScenario, AssessOptions } from "../../assessed-scenario.js";
-import { assessUnderOtherLosses, type ChallengeRecord } from "../../challenge/challenge.js";
-import { coverageOf } from "../../challenge/scope.js";
-import { judgePolicy } from "../../judgement/judge-scenario.js";
-import { fails } from "../../label.js";
-import type { ScenarioResults } from "../../scenario-results.js";
-import { type CandidateEvidence, joinedEvidence } from "../candidates.js";
-import { type Contenders, choose, chooseFrom } from "../choose.js";
-import type { TriedPolicy } from "../loss-trials.js";
-import { contendersOf, untriedContenders } from "./policy-challenge.js";
-import { choosePolicy } from "./policy-choice.js";
+import type { CompactRun } from "../../../base/metrics/replication.ts";
+import type { Version } from "../../../experiments/input/derived-scenario.ts";
+import type { RunOutcome } from "../../../experiments/runner/runs.ts";
+import { type LossKind, lossKindsOf } from "../../../outages/loss-kinds.ts";
+import type { Survival } from "../../../outages/survivals.ts";
+import { assess } from "../../assess.ts";
+import type { AssessedScenario, AssessOptions } from "../../assessed-scenario.ts";
+import { assessUnderOtherLosses, type ChallengeRecord } from "../../challenge/challenge.ts";
+import { coverageOf } from "../../challenge/scope.ts";
+import { judgePolicy } from "../../judgement/judge-scenario.ts";
+import { fails } from "../../label.ts";
+import type { ScenarioResults } from "../../scenario-results.ts";
+import { type CandidateEvidence, joinedEvidence } from "../candidates.ts";
+import { type Contenders, choose, chooseFrom } from "../choose.ts";
+import type { TriedPolicy } from "../loss-trials.ts";
+import { contendersOf, untriedContenders } from "./policy-challenge.ts";
+import { choosePolicy } from "./policy-choice.ts";
 
 type ScenarioWithRuns = AssessedScenario & { readonly outcomes: readonly RunOutcome<CompactRun>[] };
 

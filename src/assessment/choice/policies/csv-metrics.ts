@@ -8,23 +8,23 @@
  * For example, a scenario has a Service and a failure that hits its pods on some seeds. The file always has the columns of
  * `fullCapacity` for that workload, and they are empty on the other seeds.
  */
-import { beforeFailure } from "../../../base/metrics/before-failure.js";
-import { isJobMetric } from "../../../base/metrics/job-metrics.js";
-import { METRICS } from "../../../base/metrics/metric-table.js";
-import { isSkew } from "../../../base/metrics/packing-metrics.js";
-import type { MetricRef, Ranking } from "../../../base/metrics/ranking.js";
-import { isOneCluster, parseSubject } from "../../../base/metrics/subject.js";
-import { sortTexts } from "../../../base/units/lists.js";
-import { clustersOf } from "../../../cluster/model/clusters.js";
-import type { Model } from "../../../cluster/model/model.js";
-import { contestOf } from "../../../experiments/results/rankings.js";
-import { PENDING_METRIC } from "../../../experiments/statistics/placed-work.js";
-import { rankAll } from "../../../experiments/statistics/ranking.js";
-import { subjectOf } from "../../../kube/rules/workload-kinds.js";
-import type { ScenarioResults } from "../../scenario-results.js";
-import { plannedComparison } from "./planned-results.js";
-import type { PolicyTable } from "./policy-table.js";
-import { comparedRuns } from "./worst-failures.js";
+import { beforeFailure } from "../../../base/metrics/before-failure.ts";
+import { isJobMetric } from "../../../base/metrics/job-metrics.ts";
+import { METRICS } from "../../../base/metrics/metric-table.ts";
+import { isSkew } from "../../../base/metrics/packing-metrics.ts";
+import type { MetricRef, Ranking } from "../../../base/metrics/ranking.ts";
+import { isOneCluster, parseSubject } from "../../../base/metrics/subject.ts";
+import { sortTexts } from "../../../base/units/lists.ts";
+import { clustersOf } from "../../../cluster/model/clusters.ts";
+import type { Model } from "../../../cluster/model/model.ts";
+import { contestOf } from "../../../experiments/results/rankings.ts";
+import { PENDING_METRIC } from "../../../experiments/statistics/placed-work.ts";
+import { rankAll } from "../../../experiments/statistics/ranking.ts";
+import { subjectOf } from "../../../kube/rules/workload-kinds.ts";
+import type { ScenarioResults } from "../../scenario-results.ts";
+import { plannedComparison } from "./planned-results.ts";
+import type { PolicyTable } from "./policy-table.ts";
+import { comparedRuns } from "./worst-failures.ts";
 
 export interface CsvMetrics {
   readonly hasJobs: boolean;

@@ -3,27 +3,27 @@
  * differently from eight of eight. Runs on placements that the challenge chose are no random sample, and are not counted.
  */
 
-import { present } from "../../../base/assert.js";
-import { ownRunCounts } from "../../../experiments/runner/objectives.js";
+import { present } from "../../../base/assert.ts";
+import { ownRunCounts } from "../../../experiments/runner/objectives.ts";
 import {
   isClearlyLower,
   WORST_RTO_RESOLUTION_SECONDS,
-} from "../../../experiments/statistics/clearly-better.js";
-import { failureOfRun } from "../../../experiments/statistics/failure-runs.js";
-import { recoveryTimeOf } from "../../../outages/recovery-time.js";
-import { isChosen } from "../../challenge/chosen-runs.js";
-import { brokenRulesIn } from "../../judgement/isolation.js";
-import { isMissed } from "../../judgement/judge.js";
-import { judgePolicy } from "../../judgement/judge-scenario.js";
-import { isJobFailure } from "../../judgement/run-conditions.js";
-import { fails } from "../../label.js";
-import type { ScenarioResults } from "../../scenario-results.js";
-import { otherOutcomes } from "../loss-trials.js";
-import { resultsOfPolicy } from "./planned-results.js";
-import type { PolicyChoice } from "./policy-choice.js";
-import { figuresOf } from "./policy-figures.js";
-import { coveredFailuresOf, recoverySeconds, type SlowestRecovery } from "./policy-harms.js";
-import { worstFailureOf } from "./worst-failures.js";
+} from "../../../experiments/statistics/clearly-better.ts";
+import { failureOfRun } from "../../../experiments/statistics/failure-runs.ts";
+import { recoveryTimeOf } from "../../../outages/recovery-time.ts";
+import { isChosen } from "../../challenge/chosen-runs.ts";
+import { brokenRulesIn } from "../../judgement/isolation.ts";
+import { isMissed } from "../../judgement/judge.ts";
+import { judgePolicy } from "../../judgement/judge-scenario.ts";
+import { isJobFailure } from "../../judgement/run-conditions.ts";
+import { fails } from "../../label.ts";
+import type { ScenarioResults } from "../../scenario-results.ts";
+import { otherOutcomes } from "../loss-trials.ts";
+import { resultsOfPolicy } from "./planned-results.ts";
+import type { PolicyChoice } from "./policy-choice.ts";
+import { figuresOf } from "./policy-figures.ts";
+import { coveredFailuresOf, recoverySeconds, type SlowestRecovery } from "./policy-harms.ts";
+import { worstFailureOf } from "./worst-failures.ts";
 
 export interface FaultRuns {
   /** It is 0 if only a sampled placement has the fault. It is absent under another loss, of which only the worst run is known. */

@@ -2,12 +2,12 @@
  * With `--survive`, each policy has a cluster of its own: the one that was planned for it. This joins the runs of those
  * clusters under their losses into one comparison, from which the choice and every figure of the table come.
  */
-import { present } from "../../../base/assert.js";
-import { policyRankings, withTurns } from "../../../experiments/results/rankings.js";
-import { summarise } from "../../../experiments/statistics/summary.js";
-import { isChosen } from "../../challenge/chosen-runs.js";
-import type { ScenarioResults } from "../../scenario-results.js";
-import { roundsUnder, worstFailureOf } from "./worst-failures.js";
+import { present } from "../../../base/assert.ts";
+import { policyRankings, withTurns } from "../../../experiments/results/rankings.ts";
+import { summarise } from "../../../experiments/statistics/summary.ts";
+import { isChosen } from "../../challenge/chosen-runs.ts";
+import type { ScenarioResults } from "../../scenario-results.ts";
+import { roundsUnder, worstFailureOf } from "./worst-failures.ts";
 
 /** A mean covers only one loss, so up to this many losses each get all replications. A larger number of losses share these runs. */
 export const LOSSES_IN_FULL_MAX = 5;

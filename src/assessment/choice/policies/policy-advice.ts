@@ -8,13 +8,13 @@
  * recommends `BestFit`. If `BestFit` had left pods Pending in one run, the advice would have a reservation and recommend
  * nothing, and the answer would say "Consider" in place of "Choose".
  */
-import type { RankedRow, Ranking } from "../../../base/metrics/ranking.js";
-import type { PendingRisk } from "../../../experiments/statistics/placed-work.js";
-import type { ScenarioResults } from "../../scenario-results.js";
-import type { PolicyWeakness } from "../weakness.js";
-import type { PolicyChoice, PolicyFault } from "./policy-choice.js";
-import { decidingGainOf, type Gain, isConfirmed, lastFault, rowsOf } from "./policy-gain.js";
-import type { RuleTrade } from "./policy-harms.js";
+import type { RankedRow, Ranking } from "../../../base/metrics/ranking.ts";
+import type { PendingRisk } from "../../../experiments/statistics/placed-work.ts";
+import type { ScenarioResults } from "../../scenario-results.ts";
+import type { PolicyWeakness } from "../weakness.ts";
+import type { PolicyChoice, PolicyFault } from "./policy-choice.ts";
+import { decidingGainOf, type Gain, isConfirmed, lastFault, rowsOf } from "./policy-gain.ts";
+import type { RuleTrade } from "./policy-harms.ts";
 
 export type PolicyAdvice =
   /** The policies tie, or the winner had an unfair advantage. */

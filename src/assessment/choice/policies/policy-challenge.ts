@@ -8,14 +8,14 @@
  * is the baseline `default`. `WorstFit` is tried only if it recovers clearly faster than `BestFit` and fastest of all. If
  * another loss harms `BestFit` clearly more than `default` (weakness.ts), the choice gets that weakness.
  */
-import { isImprovedByHarm, wholeRunMetric } from "../../../base/metrics/before-failure.js";
-import type { ScenarioResults } from "../../scenario-results.js";
-import type { TriedPolicy } from "../loss-trials.js";
-import { type Contender, givenWeaknessOf, luckOf, type PolicyWeakness, weaknessOf } from "../weakness.js";
-import { choosePolicy, type PolicyChallenge, type PolicyChoice } from "./policy-choice.js";
-import { gainOf, lastFault } from "./policy-gain.js";
-import { coveredFailuresOf } from "./policy-harms.js";
-import { slowerThanRival } from "./policy-reliability.js";
+import { isImprovedByHarm, wholeRunMetric } from "../../../base/metrics/before-failure.ts";
+import type { ScenarioResults } from "../../scenario-results.ts";
+import type { TriedPolicy } from "../loss-trials.ts";
+import { type Contender, givenWeaknessOf, luckOf, type PolicyWeakness, weaknessOf } from "../weakness.ts";
+import { choosePolicy, type PolicyChallenge, type PolicyChoice } from "./policy-choice.ts";
+import { gainOf, lastFault } from "./policy-gain.ts";
+import { coveredFailuresOf } from "./policy-harms.ts";
+import { slowerThanRival } from "./policy-reliability.ts";
 
 /** Chooses a policy, and adds what the other losses have shown about it. This is the choice that a comparison reports. */
 export function challengedChoice(results: ScenarioResults): PolicyChoice {

@@ -17,39 +17,39 @@
  * policy-advice.ts decides whether it is recommended, and policy-reliability.ts whether the comparison gets a WARN.
  */
 
-import { isJobMetric } from "../../../base/metrics/job-metrics.js";
-import { METRICS } from "../../../base/metrics/metric-table.js";
-import type { MetricRef, Ranking } from "../../../base/metrics/ranking.js";
-import { contestOf } from "../../../experiments/results/rankings.js";
-import { ownRunCounts } from "../../../experiments/runner/objectives.js";
+import { isJobMetric } from "../../../base/metrics/job-metrics.ts";
+import { METRICS } from "../../../base/metrics/metric-table.ts";
+import type { MetricRef, Ranking } from "../../../base/metrics/ranking.ts";
+import { contestOf } from "../../../experiments/results/rankings.ts";
+import { ownRunCounts } from "../../../experiments/runner/objectives.ts";
 import {
   type Choice,
   type Criterion,
   chooseByCriteria,
   measured,
   meetingObjectives,
-} from "../../../experiments/statistics/choice.js";
+} from "../../../experiments/statistics/choice.ts";
 import {
   isClearlyLower,
   WORST_RTO_RESOLUTION_SECONDS,
-} from "../../../experiments/statistics/clearly-better.js";
+} from "../../../experiments/statistics/clearly-better.ts";
 import {
   completingAsMany,
   type PendingRisk,
   pendingRisk,
   placingAsMuch,
   workingAsMuch,
-} from "../../../experiments/statistics/placed-work.js";
-import { bestMean } from "../../../experiments/statistics/ranking.js";
-import { isOf } from "../../../experiments/statistics/study-summary.js";
-import type { Survival } from "../../../outages/survivals.js";
-import { judgePolicy } from "../../judgement/judge-scenario.js";
-import { fails } from "../../label.js";
-import type { MetricSummary, ScenarioResults } from "../../scenario-results.js";
-import type { PolicyWeakness } from "../weakness.js";
-import { lacksPlannedCluster, resultsOfPolicy } from "./planned-results.js";
-import { collectFigures, figuresOf, type PolicyFigures } from "./policy-figures.js";
-import { isLessWork } from "./policy-gain.js";
+} from "../../../experiments/statistics/placed-work.ts";
+import { bestMean } from "../../../experiments/statistics/ranking.ts";
+import { isOf } from "../../../experiments/statistics/study-summary.ts";
+import type { Survival } from "../../../outages/survivals.ts";
+import { judgePolicy } from "../../judgement/judge-scenario.ts";
+import { fails } from "../../label.ts";
+import type { MetricSummary, ScenarioResults } from "../../scenario-results.ts";
+import type { PolicyWeakness } from "../weakness.ts";
+import { lacksPlannedCluster, resultsOfPolicy } from "./planned-results.ts";
+import { collectFigures, figuresOf, type PolicyFigures } from "./policy-figures.ts";
+import { isLessWork } from "./policy-gain.ts";
 import {
   excessBrokenRuleCount,
   failedJobCount,
@@ -58,9 +58,9 @@ import {
   recoverySeconds,
   ruleTradeOf,
   slowestRecoveryOf,
-} from "./policy-harms.js";
-import { costOfNeed, needOf, unconfirmedCostOf } from "./policy-needs.js";
-import { comparedRuns } from "./worst-failures.js";
+} from "./policy-harms.ts";
+import { costOfNeed, needOf, unconfirmedCostOf } from "./policy-needs.ts";
+import { comparedRuns } from "./worst-failures.ts";
 
 /** Why a policy is ruled out, apart from the mean of a metric. Each names a criterion below, and `--json` prints it. */
 export type PolicyFault =

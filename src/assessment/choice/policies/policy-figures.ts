@@ -1,13 +1,13 @@
 /** Collects the values that a comparison reports for each policy, and from which the choice is explained. */
-import { PENDING_METRIC } from "../../../experiments/statistics/placed-work.js";
-import { isMissed } from "../../judgement/judge.js";
-import { judgePolicy } from "../../judgement/judge-scenario.js";
-import { REASONS } from "../../judgement/reasons.js";
-import type { MetricSummary, ScenarioResults } from "../../scenario-results.js";
-import { resultsOfPolicy } from "./planned-results.js";
-import { type SlowestRecovery, slowestRecoveryOf } from "./policy-harms.js";
-import { needOf, type PolicyNeed } from "./policy-needs.js";
-import { type UserWait, userWaits } from "./user-waits.js";
+import { PENDING_METRIC } from "../../../experiments/statistics/placed-work.ts";
+import { isMissed } from "../../judgement/judge.ts";
+import { judgePolicy } from "../../judgement/judge-scenario.ts";
+import { REASONS } from "../../judgement/reasons.ts";
+import type { MetricSummary, ScenarioResults } from "../../scenario-results.ts";
+import { resultsOfPolicy } from "./planned-results.ts";
+import { type SlowestRecovery, slowestRecoveryOf } from "./policy-harms.ts";
+import { needOf, type PolicyNeed } from "./policy-needs.ts";
+import { type UserWait, userWaits } from "./user-waits.ts";
 
 /** `--json` prints these as `answer.choice.figures`, so the keys are released. */
 export interface PolicyFigures {

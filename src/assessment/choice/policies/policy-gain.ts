@@ -7,9 +7,9 @@
  * For example, `BestFit` uses 1 node where the baseline `default` uses 6, and `nodesUsedAtEnd` has removed `default`. The gain
  * is that ranking, with `BestFit` as `best` and `default` as `rival`. It is confirmed if their difference is significant.
  */
-import type { RankedRow, Ranking } from "../../../base/metrics/ranking.js";
-import { isOf } from "../../../experiments/statistics/study-summary.js";
-import type { PolicyChoice, PolicyFault } from "./policy-choice.js";
+import type { RankedRow, Ranking } from "../../../base/metrics/ranking.ts";
+import { isOf } from "../../../experiments/statistics/study-summary.ts";
+import type { PolicyChoice, PolicyFault } from "./policy-choice.ts";
 
 export interface Gain {
   readonly ranking: Ranking;

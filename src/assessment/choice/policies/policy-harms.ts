@@ -2,15 +2,15 @@
  * Measures the harm that occurs under a policy. These are counts and worst cases, because a mean would hide a harm that
  * occurs in only a few runs. A failure that no objective or requirement covers decides no choice, so it is left out.
  */
-import { present } from "../../../base/assert.js";
-import type { ConditionRow } from "../../../base/metrics/conditions.js";
-import { sumOf } from "../../../base/units/lists.js";
-import type { Choice } from "../../../experiments/statistics/choice.js";
-import { failureOfRun } from "../../../experiments/statistics/failure-runs.js";
-import type { FailureOutcome, RecoveryRow } from "../../../outages/types.js";
-import { brokenRulesIn } from "../../judgement/isolation.js";
-import { isJobFailure } from "../../judgement/run-conditions.js";
-import type { ScenarioResults } from "../../scenario-results.js";
+import { present } from "../../../base/assert.ts";
+import type { ConditionRow } from "../../../base/metrics/conditions.ts";
+import { sumOf } from "../../../base/units/lists.ts";
+import type { Choice } from "../../../experiments/statistics/choice.ts";
+import { failureOfRun } from "../../../experiments/statistics/failure-runs.ts";
+import type { FailureOutcome, RecoveryRow } from "../../../outages/types.ts";
+import { brokenRulesIn } from "../../judgement/isolation.ts";
+import { isJobFailure } from "../../judgement/run-conditions.ts";
+import type { ScenarioResults } from "../../scenario-results.ts";
 
 /** The recovery of one Service from one failure. */
 export interface SlowestRecovery extends RecoveryRow {

@@ -1,5 +1,5 @@
 /** The nodes that each policy needs to survive a loss, as `compare --survive` gets them from the planner. */
-import type { Survival } from "../../../outages/survivals.js";
+import type { Survival } from "../../../outages/survivals.ts";
 
 /** `--json` prints it, so its keys are released. */
 export interface PolicyNeed {

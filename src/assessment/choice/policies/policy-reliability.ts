@@ -9,19 +9,19 @@
  * said which recovery is acceptable, so the slower recovery causes no WARN.
  */
 
-import type { Ranking } from "../../../base/metrics/ranking.js";
+import type { Ranking } from "../../../base/metrics/ranking.ts";
 import {
   isClearlyLower,
   WORST_RTO_RESOLUTION_SECONDS,
-} from "../../../experiments/statistics/clearly-better.js";
-import type { Judgement } from "../../judgement/judge.js";
-import { judgeResults } from "../../judgement/judge-scenario.js";
-import type { ScenarioResults } from "../../scenario-results.js";
-import { reservationsAbout } from "./policy-advice.js";
-import type { PolicyChoice } from "./policy-choice.js";
-import { figuresOf } from "./policy-figures.js";
-import { decidingGainOf, isLessWork, lastFault } from "./policy-gain.js";
-import { recoverySeconds, type SlowestRecovery } from "./policy-harms.js";
+} from "../../../experiments/statistics/clearly-better.ts";
+import type { Judgement } from "../../judgement/judge.ts";
+import { judgeResults } from "../../judgement/judge-scenario.ts";
+import type { ScenarioResults } from "../../scenario-results.ts";
+import { reservationsAbout } from "./policy-advice.ts";
+import type { PolicyChoice } from "./policy-choice.ts";
+import { figuresOf } from "./policy-figures.ts";
+import { decidingGainOf, isLessWork, lastFault } from "./policy-gain.ts";
+import { recoverySeconds, type SlowestRecovery } from "./policy-harms.ts";
 
 /**
  * Makes the judgement of `seatrial run` and `seatrial compare`. A single policy has no `choice`. With `--survive`, the choice

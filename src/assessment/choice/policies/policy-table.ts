@@ -3,27 +3,27 @@
  * one table, so they cannot disagree.
  */
 
-import { METRICS } from "../../../base/metrics/metric-table.js";
-import type { MetricRef, Ranking } from "../../../base/metrics/ranking.js";
-import { contestOf } from "../../../experiments/results/rankings.js";
-import { PENDING_METRIC } from "../../../experiments/statistics/placed-work.js";
-import { rankAll } from "../../../experiments/statistics/ranking.js";
-import { isOf } from "../../../experiments/statistics/study-summary.js";
-import { isChosen } from "../../challenge/chosen-runs.js";
-import { type ReportedRisk, reportedFindings } from "../../challenge/reported-risks.js";
-import { brokenRulesIn } from "../../judgement/isolation.js";
-import { judgePolicy, requirementsIn } from "../../judgement/judge-scenario.js";
-import { type JudgedResult, REASONS } from "../../judgement/reasons.js";
-import { requiresAnything } from "../../judgement/requirements.js";
-import { releasedKindOf } from "../../released-reasons.js";
-import type { ScenarioResults } from "../../scenario-results.js";
-import { type FaultRuns, faultRunsOf, ownRunsUnder } from "./fault-runs.js";
-import { plannedClusterOf, worstLossOf } from "./planned-results.js";
-import type { PolicyChoice } from "./policy-choice.js";
-import type { PolicyFigures } from "./policy-figures.js";
-import { gainOf } from "./policy-gain.js";
-import { screenMetricsOf } from "./screen-metrics.js";
-import { comparedRuns } from "./worst-failures.js";
+import { METRICS } from "../../../base/metrics/metric-table.ts";
+import type { MetricRef, Ranking } from "../../../base/metrics/ranking.ts";
+import { contestOf } from "../../../experiments/results/rankings.ts";
+import { PENDING_METRIC } from "../../../experiments/statistics/placed-work.ts";
+import { rankAll } from "../../../experiments/statistics/ranking.ts";
+import { isOf } from "../../../experiments/statistics/study-summary.ts";
+import { isChosen } from "../../challenge/chosen-runs.ts";
+import { type ReportedRisk, reportedFindings } from "../../challenge/reported-risks.ts";
+import { brokenRulesIn } from "../../judgement/isolation.ts";
+import { judgePolicy, requirementsIn } from "../../judgement/judge-scenario.ts";
+import { type JudgedResult, REASONS } from "../../judgement/reasons.ts";
+import { requiresAnything } from "../../judgement/requirements.ts";
+import { releasedKindOf } from "../../released-reasons.ts";
+import type { ScenarioResults } from "../../scenario-results.ts";
+import { type FaultRuns, faultRunsOf, ownRunsUnder } from "./fault-runs.ts";
+import { plannedClusterOf, worstLossOf } from "./planned-results.ts";
+import type { PolicyChoice } from "./policy-choice.ts";
+import type { PolicyFigures } from "./policy-figures.ts";
+import { gainOf } from "./policy-gain.ts";
+import { screenMetricsOf } from "./screen-metrics.ts";
+import { comparedRuns } from "./worst-failures.ts";
 
 export interface PolicyTable {
   /** The best comes first. */

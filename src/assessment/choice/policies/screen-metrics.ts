@@ -6,15 +6,15 @@
  * a value. For example, a scenario with traffic and no `primary` gets the nodes in use, the success rate and the Pending pods.
  */
 
-import { wholeRunMetric } from "../../../base/metrics/before-failure.js";
-import { isJobMetric, LOG_METRICS } from "../../../base/metrics/job-metrics.js";
-import type { MetricRef } from "../../../base/metrics/ranking.js";
-import { isOneCluster } from "../../../base/metrics/subject.js";
-import { rankedMetric } from "../../../experiments/results/rankings.js";
-import { PENDING_METRIC } from "../../../experiments/statistics/placed-work.js";
-import { hasExactValue } from "../../../experiments/statistics/ranking.js";
-import { isOf } from "../../../experiments/statistics/study-summary.js";
-import type { ScenarioResults } from "../../scenario-results.js";
+import { wholeRunMetric } from "../../../base/metrics/before-failure.ts";
+import { isJobMetric, LOG_METRICS } from "../../../base/metrics/job-metrics.ts";
+import type { MetricRef } from "../../../base/metrics/ranking.ts";
+import { isOneCluster } from "../../../base/metrics/subject.ts";
+import { rankedMetric } from "../../../experiments/results/rankings.ts";
+import { PENDING_METRIC } from "../../../experiments/statistics/placed-work.ts";
+import { hasExactValue } from "../../../experiments/statistics/ranking.ts";
+import { isOf } from "../../../experiments/statistics/study-summary.ts";
+import type { ScenarioResults } from "../../scenario-results.ts";
 
 export const NODES_IN_USE: MetricRef = { metric: "nodesUsed", of: "cluster" };
 

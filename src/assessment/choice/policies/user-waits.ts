@@ -1,5 +1,5 @@
 /** Finds the mean wait of each user of a job log. The user who waits longest shows what a fair policy is worth. */
-import type { ScenarioResults } from "../../scenario-results.js";
+import type { ScenarioResults } from "../../scenario-results.ts";
 
 export interface UserWait {
   readonly user: string;

@@ -9,15 +9,15 @@
  * 95 % if a is lost, but 47 % if b is. The comparison is between 94 % and 47 %. The runs of one round share their random
  * numbers, so they are paired by round even if their failures differ.
  */
-import { isImprovedByHarm } from "../../../base/metrics/before-failure.js";
-import { METRICS } from "../../../base/metrics/metric-table.js";
-import type { MetricRef } from "../../../base/metrics/ranking.js";
-import { sumOf } from "../../../base/units/lists.js";
-import { failureOfRun } from "../../../experiments/statistics/failure-runs.js";
-import { PENDING_METRIC } from "../../../experiments/statistics/placed-work.js";
-import { isOf } from "../../../experiments/statistics/study-summary.js";
-import { summarise } from "../../../experiments/statistics/summary.js";
-import type { ScenarioResults } from "../../scenario-results.js";
+import { isImprovedByHarm } from "../../../base/metrics/before-failure.ts";
+import { METRICS } from "../../../base/metrics/metric-table.ts";
+import type { MetricRef } from "../../../base/metrics/ranking.ts";
+import { sumOf } from "../../../base/units/lists.ts";
+import { failureOfRun } from "../../../experiments/statistics/failure-runs.ts";
+import { PENDING_METRIC } from "../../../experiments/statistics/placed-work.ts";
+import { isOf } from "../../../experiments/statistics/study-summary.ts";
+import { summarise } from "../../../experiments/statistics/summary.ts";
+import type { ScenarioResults } from "../../scenario-results.ts";
 
 /** These order the failures after the primary metric. A later one decides only among failures that are equal so far. */
 const HARM_METRICS: readonly MetricRef[] = ["availability", PENDING_METRIC, "jobWaitMean"].map((metric) => ({

@@ -5,20 +5,20 @@
  * variants, and stores the results for `seatrial merge`.
  */
 
-import type { FollowUpOptions } from "../../../experiments/execution/kind.js";
-import { objectivesOf, replicationsOf, valueIndicesOf } from "../../../experiments/execution/study-plan.js";
-import type { OpenedStudy } from "../../../experiments/input/open-study.js";
-import { withAppliedObjectives } from "../../../experiments/input/open-study.js";
-import { variantNamer } from "../../../experiments/results/rankings.js";
-import type { StudyHead } from "../../../experiments/results/study-tables.js";
-import type { Shard } from "../../../experiments/runner/runs.js";
-import { trialFactsOf } from "../../../outages/trial-facts.js";
-import { type AssessedScenario, type ChallengeRecord, challengeAlone } from "../../assess.js";
-import { numberedRuns } from "../../challenge/chosen-runs.js";
-import { asCandidate, joinedEvidence } from "../candidates.js";
-import { choose } from "../choose.js";
-import { type JudgedStudyRun, outcomeJsonOf } from "./stored-outcomes.js";
-import { hasBounds, type JudgedHead } from "./study-judgement.js";
+import type { FollowUpOptions } from "../../../experiments/execution/kind.ts";
+import { objectivesOf, replicationsOf, valueIndicesOf } from "../../../experiments/execution/study-plan.ts";
+import type { OpenedStudy } from "../../../experiments/input/open-study.ts";
+import { withAppliedObjectives } from "../../../experiments/input/open-study.ts";
+import { variantNamer } from "../../../experiments/results/rankings.ts";
+import type { StudyHead } from "../../../experiments/results/study-tables.ts";
+import type { Shard } from "../../../experiments/runner/runs.ts";
+import { trialFactsOf } from "../../../outages/trial-facts.ts";
+import { type AssessedScenario, type ChallengeRecord, challengeAlone } from "../../assess.ts";
+import { numberedRuns } from "../../challenge/chosen-runs.ts";
+import { asCandidate, joinedEvidence } from "../candidates.ts";
+import { choose } from "../choose.ts";
+import { type JudgedStudyRun, outcomeJsonOf } from "./stored-outcomes.ts";
+import { hasBounds, type JudgedHead } from "./study-judgement.ts";
 
 export interface VariantPolicy {
   readonly variant: number;

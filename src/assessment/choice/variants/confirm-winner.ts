@@ -9,28 +9,28 @@
  * replication 3 shows that nothing in the runs is random, the other four are left out.
  */
 
-import { present } from "../../../base/assert.js";
-import type { FollowUpOptions } from "../../../experiments/execution/kind.js";
-import type { OpenedStudy } from "../../../experiments/input/open-study.js";
-import { studyRankings } from "../../../experiments/results/rankings.js";
-import type { StudyRun } from "../../../experiments/results/study-runs.js";
-import type { StudyHead } from "../../../experiments/results/study-tables.js";
-import type { Confirmation, Entrant, Tuning } from "../../../experiments/results/tuning.js";
-import { type RunPlan, runPlan } from "../../../experiments/runner/runner.js";
-import type { EndedRun } from "../../../experiments/runner/runs.js";
+import { present } from "../../../base/assert.ts";
+import type { FollowUpOptions } from "../../../experiments/execution/kind.ts";
+import type { OpenedStudy } from "../../../experiments/input/open-study.ts";
+import { studyRankings } from "../../../experiments/results/rankings.ts";
+import type { StudyRun } from "../../../experiments/results/study-runs.ts";
+import type { StudyHead } from "../../../experiments/results/study-tables.ts";
+import type { Confirmation, Entrant, Tuning } from "../../../experiments/results/tuning.ts";
+import { type RunPlan, runPlan } from "../../../experiments/runner/runner.ts";
+import type { EndedRun } from "../../../experiments/runner/runs.ts";
 import {
   recoveriesOf,
   roundsOf,
   type SlowerRecovery,
   slowerRecovery,
-} from "../../../experiments/statistics/slower-recovery.js";
-import { isOf, type StudySummary } from "../../../experiments/statistics/study-summary.js";
-import { isExactRun } from "../../../experiments/statistics/summary.js";
-import { formatPath } from "../../../kube/read/field.js";
-import { clairvoyantAmong, lenientAmong } from "../../../scenario/plugin-points.js";
-import { isTuningPath } from "../../../scenario/tuning-paths.js";
-import type { JudgedHead } from "./study-judgement.js";
-import { summariseStudy } from "./summarise-study.js";
+} from "../../../experiments/statistics/slower-recovery.ts";
+import { isOf, type StudySummary } from "../../../experiments/statistics/study-summary.ts";
+import { isExactRun } from "../../../experiments/statistics/summary.ts";
+import { formatPath } from "../../../kube/read/field.ts";
+import { clairvoyantAmong, lenientAmong } from "../../../scenario/plugin-points.ts";
+import { isTuningPath } from "../../../scenario/tuning-paths.ts";
+import type { JudgedHead } from "./study-judgement.ts";
+import { summariseStudy } from "./summarise-study.ts";
 
 /** With fewer seeds, even a large gain is rarely clear. */
 const SEEDS_MIN = 5;

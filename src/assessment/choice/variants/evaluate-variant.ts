@@ -9,18 +9,18 @@
  * fails and is never challenged. The second is unchallenged after the own runs, and gets its final judgement later.
  */
 
-import { isJudged, objectivesOf } from "../../../experiments/execution/study-plan.js";
-import type { StudyHead } from "../../../experiments/results/study-tables.js";
-import { narrowedTo, type ObjectiveContext } from "../../../experiments/runner/objective-context.js";
-import { evaluateObjectives, type Verdict } from "../../../experiments/runner/objectives.js";
-import { summarise } from "../../../experiments/statistics/summary.js";
-import type { PlacementFindings } from "../../challenge/risks.js";
-import { type Judgement, withReasons } from "../../judgement/judge.js";
-import type { Reason } from "../../judgement/reasons.js";
-import { fails } from "../../label.js";
-import type { ChallengedVariant, VariantPolicy } from "./assess-variants.js";
-import { type JudgedStudyRun, mayHaveFailed, storedOutcomes, withStoredRtos } from "./stored-outcomes.js";
-import { hasBounds, isChallengeDeclined, type JudgedHead, judgeVariant } from "./study-judgement.js";
+import { isJudged, objectivesOf } from "../../../experiments/execution/study-plan.ts";
+import type { StudyHead } from "../../../experiments/results/study-tables.ts";
+import { narrowedTo, type ObjectiveContext } from "../../../experiments/runner/objective-context.ts";
+import { evaluateObjectives, type Verdict } from "../../../experiments/runner/objectives.ts";
+import { summarise } from "../../../experiments/statistics/summary.ts";
+import type { PlacementFindings } from "../../challenge/risks.ts";
+import { type Judgement, withReasons } from "../../judgement/judge.ts";
+import type { Reason } from "../../judgement/reasons.ts";
+import { fails } from "../../label.ts";
+import type { ChallengedVariant, VariantPolicy } from "./assess-variants.ts";
+import { type JudgedStudyRun, mayHaveFailed, storedOutcomes, withStoredRtos } from "./stored-outcomes.ts";
+import { hasBounds, isChallengeDeclined, type JudgedHead, judgeVariant } from "./study-judgement.ts";
 
 export interface UnchallengedVariant extends VariantPolicy {
   /** False if no failure occurred in the variant's runs. */

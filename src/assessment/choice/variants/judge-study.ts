@@ -6,17 +6,17 @@
  * the other is chosen. A study whose variants pass is no PASS unless each of them has had its challenge.
  */
 
-import { unmodelledIn } from "../../../base/released-problems.js";
-import type { Tuning } from "../../../experiments/results/tuning.js";
-import type { Verdict } from "../../../experiments/runner/objectives.js";
-import { combined, type Judgement, withReasons } from "../../judgement/judge.js";
-import { inputReasons, interruptionReasons, judgeVerdicts } from "../../judgement/judge-scenario.js";
-import { missingChallenge, type Reason } from "../../judgement/reasons.js";
-import { joinedVariants } from "./assess-variants.js";
-import type { UnchallengedVariant } from "./evaluate-variant.js";
-import { isChallengeDeclined, type JudgedHead } from "./study-judgement.js";
-import type { SummarisedStudy } from "./summarise-study.js";
-import { judgeChoice } from "./variant-reliability.js";
+import { unmodelledIn } from "../../../base/released-problems.ts";
+import type { Tuning } from "../../../experiments/results/tuning.ts";
+import type { Verdict } from "../../../experiments/runner/objectives.ts";
+import { combined, type Judgement, withReasons } from "../../judgement/judge.ts";
+import { inputReasons, interruptionReasons, judgeVerdicts } from "../../judgement/judge-scenario.ts";
+import { missingChallenge, type Reason } from "../../judgement/reasons.ts";
+import { joinedVariants } from "./assess-variants.ts";
+import type { UnchallengedVariant } from "./evaluate-variant.ts";
+import { isChallengeDeclined, type JudgedHead } from "./study-judgement.ts";
+import type { SummarisedStudy } from "./summarise-study.ts";
+import { judgeChoice } from "./variant-reliability.ts";
 
 /** What the process did after the study's own runs. Both are unknown when shards are merged. */
 export interface StudyFollowUp {

@@ -5,11 +5,11 @@
  * on the nodes that fail. A study of policies therefore ranks by `nodesUsedBeforeFailure` if the user has named `nodesUsed`.
  */
 
-import { beforeFailure, isImprovedByHarm } from "../../../base/metrics/before-failure.js";
-import type { StudyPlan } from "../../../experiments/execution/study-plan.js";
-import type { StudyRun } from "../../../experiments/results/study-runs.js";
-import type { StudyHead } from "../../../experiments/results/study-tables.js";
-import type { EndedRun } from "../../../experiments/runner/runs.js";
+import { beforeFailure, isImprovedByHarm } from "../../../base/metrics/before-failure.ts";
+import type { StudyPlan } from "../../../experiments/execution/study-plan.ts";
+import type { StudyRun } from "../../../experiments/results/study-runs.ts";
+import type { StudyHead } from "../../../experiments/results/study-tables.ts";
+import type { EndedRun } from "../../../experiments/runner/runs.ts";
 
 /** A study that compares no policies may well ask what a failure costs, so it keeps the metrics of the whole run. */
 export function ranksPoliciesByUse({ tunedAxes, policies, primary, also }: StudyPlan): boolean {

@@ -9,19 +9,19 @@
  * another centre, where the baseline takes 50 seconds. It is refuted. The next best variant recovers as fast as the baseline
  * and keeps its gain on new seeds, so it is the winner.
  */
-import { present } from "../../../base/assert.js";
-import type { FollowUpOptions } from "../../../experiments/execution/kind.js";
-import { baselineFinder, variantNamer } from "../../../experiments/results/rankings.js";
-import type { Entrant, LessSafe, Tuning } from "../../../experiments/results/tuning.js";
-import { assessUnderOtherLosses } from "../../challenge/challenge.js";
-import { choose } from "../choose.js";
-import type { TriedPolicy } from "../loss-trials.js";
-import { lossesToTry } from "../policies/assess-policies.js";
-import { weaknessOf } from "../weakness.js";
-import { type ChallengedVariant, type VariantPolicy, variantSubject } from "./assess-variants.js";
-import { confirmWinner, type EntrantPair, type FinishedStudy } from "./confirm-winner.js";
-import { isChallengeDeclined } from "./study-judgement.js";
-import { summariseStudy } from "./summarise-study.js";
+import { present } from "../../../base/assert.ts";
+import type { FollowUpOptions } from "../../../experiments/execution/kind.ts";
+import { baselineFinder, variantNamer } from "../../../experiments/results/rankings.ts";
+import type { Entrant, LessSafe, Tuning } from "../../../experiments/results/tuning.ts";
+import { assessUnderOtherLosses } from "../../challenge/challenge.ts";
+import { choose } from "../choose.ts";
+import type { TriedPolicy } from "../loss-trials.ts";
+import { lossesToTry } from "../policies/assess-policies.ts";
+import { weaknessOf } from "../weakness.ts";
+import { type ChallengedVariant, type VariantPolicy, variantSubject } from "./assess-variants.ts";
+import { confirmWinner, type EntrantPair, type FinishedStudy } from "./confirm-winner.ts";
+import { isChallengeDeclined } from "./study-judgement.ts";
+import { summariseStudy } from "./summarise-study.ts";
 
 export interface TunedStudy {
   /** It is undefined if the runs were interrupted. */

@@ -3,16 +3,16 @@
  * Each run therefore also stores its outcome, as JSON. That is a released format, which `merge` and `--resume` read.
  */
 
-import type { CompactRun, MetricValue } from "../../../base/metrics/replication.js";
-import { withCurrentNames, withFormerNames } from "../../../base/translation.js";
-import type { StudyRun } from "../../../experiments/results/study-runs.js";
-import type { RunSummary } from "../../../experiments/runner/task.js";
-import type { MeasuredRun } from "../../../experiments/statistics/summary.js";
-import { migratedOutcome } from "../../../migration/study-shard.js";
-import type { TrialFacts } from "../../../outages/trial-facts.js";
-import type { PolicyOutcome } from "../../judgement/judge.js";
-import { outcomesOf } from "../../judgement/outcomes.js";
-import { WITH_REASONS } from "../../released-reasons.js";
+import type { CompactRun, MetricValue } from "../../../base/metrics/replication.ts";
+import { withCurrentNames, withFormerNames } from "../../../base/translation.ts";
+import type { StudyRun } from "../../../experiments/results/study-runs.ts";
+import type { RunSummary } from "../../../experiments/runner/task.ts";
+import type { MeasuredRun } from "../../../experiments/statistics/summary.ts";
+import { migratedOutcome } from "../../../migration/study-shard.ts";
+import type { TrialFacts } from "../../../outages/trial-facts.ts";
+import type { PolicyOutcome } from "../../judgement/judge.ts";
+import { outcomesOf } from "../../judgement/outcomes.ts";
+import { WITH_REASONS } from "../../released-reasons.ts";
 
 /** What is needed of a run to judge its variant. */
 export type JudgedStudyRun = MeasuredRun & Pick<StudyRun, "outcomeJson">;

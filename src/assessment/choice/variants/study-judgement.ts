@@ -5,22 +5,22 @@
  * head, which is part of manifest.json, and each run stores its outcome (stored-outcomes.ts).
  */
 
-import { isJudged, objectivesOf, valueIndicesOf } from "../../../experiments/execution/study-plan.js";
-import type { OpenedStudy } from "../../../experiments/input/open-study.js";
-import type { StudyHead } from "../../../experiments/results/study-tables.js";
-import type { Verdict } from "../../../experiments/runner/objectives.js";
-import { trialFactsOf } from "../../../outages/trial-facts.js";
-import { challengedReasons } from "../../challenge/risk-reasons.js";
-import type { PlacementFindings } from "../../challenge/risks.js";
-import { isCovered } from "../../judgement/coverage.js";
-import { brokenRulesIn } from "../../judgement/isolation.js";
-import { type Judgement, withReasons } from "../../judgement/judge.js";
-import { judgeOutcomes, mergedOutcomes } from "../../judgement/outcomes.js";
-import type { Reason } from "../../judgement/reasons.js";
-import { type Requirements, requirementsOf, requiresAnything } from "../../judgement/requirements.js";
-import { areObjectivesAssumed } from "../../scenario-results.js";
-import { type RuleRecord, ruleRecordOf } from "../kept-rules.js";
-import { type JudgedStudyRun, storedOutcomes } from "./stored-outcomes.js";
+import { isJudged, objectivesOf, valueIndicesOf } from "../../../experiments/execution/study-plan.ts";
+import type { OpenedStudy } from "../../../experiments/input/open-study.ts";
+import type { StudyHead } from "../../../experiments/results/study-tables.ts";
+import type { Verdict } from "../../../experiments/runner/objectives.ts";
+import { trialFactsOf } from "../../../outages/trial-facts.ts";
+import { challengedReasons } from "../../challenge/risk-reasons.ts";
+import type { PlacementFindings } from "../../challenge/risks.ts";
+import { isCovered } from "../../judgement/coverage.ts";
+import { brokenRulesIn } from "../../judgement/isolation.ts";
+import { type Judgement, withReasons } from "../../judgement/judge.ts";
+import { judgeOutcomes, mergedOutcomes } from "../../judgement/outcomes.ts";
+import type { Reason } from "../../judgement/reasons.ts";
+import { type Requirements, requirementsOf, requiresAnything } from "../../judgement/requirements.ts";
+import { areObjectivesAssumed } from "../../scenario-results.ts";
+import { type RuleRecord, ruleRecordOf } from "../kept-rules.ts";
+import { type JudgedStudyRun, storedOutcomes } from "./stored-outcomes.ts";
 
 export interface JudgedHead extends StudyHead {
   /** What each variant requires besides its objectives. Only a study that {@link isJudged} has this. */

@@ -6,13 +6,13 @@
  * study calls this again whenever it has more evidence, and `seatrial merge` calls it with the runs of all shards.
  */
 
-import type { VariantVerdict } from "../../../experiments/execution/kind.js";
-import { isJudged, labelsOf } from "../../../experiments/execution/study-plan.js";
-import { baselineFinder, variantNamer } from "../../../experiments/results/rankings.js";
-import { type RunRow, runRowOf, type StudyRun } from "../../../experiments/results/study-runs.js";
-import type { LessSafe } from "../../../experiments/results/tuning.js";
-import type { Verdict } from "../../../experiments/runner/objectives.js";
-import type { EndedRun } from "../../../experiments/runner/runs.js";
+import type { VariantVerdict } from "../../../experiments/execution/kind.ts";
+import { isJudged, labelsOf } from "../../../experiments/execution/study-plan.ts";
+import { baselineFinder, variantNamer } from "../../../experiments/results/rankings.ts";
+import { type RunRow, runRowOf, type StudyRun } from "../../../experiments/results/study-runs.ts";
+import type { LessSafe } from "../../../experiments/results/tuning.ts";
+import type { Verdict } from "../../../experiments/runner/objectives.ts";
+import type { EndedRun } from "../../../experiments/runner/runs.ts";
 import {
   type Recoveries,
   type Recovery,
@@ -20,26 +20,26 @@ import {
   roundsOf,
   slowerRecovery,
   worstRto,
-} from "../../../experiments/statistics/slower-recovery.js";
+} from "../../../experiments/statistics/slower-recovery.ts";
 import {
   StudySummariser,
   type StudySummary,
   type VariantRun,
-} from "../../../experiments/statistics/study-summary.js";
-import { NO_OUTCOME_WARNING } from "../../../migration/study-shard.js";
-import { type Judgement, ofCandidate, withReasons } from "../../judgement/judge.js";
-import { RUN_ERROR } from "../../judgement/judge-scenario.js";
-import { fails } from "../../label.js";
-import type { RuleRecord } from "../kept-rules.js";
-import type { ChallengedVariant, VariantPolicy } from "./assess-variants.js";
+} from "../../../experiments/statistics/study-summary.ts";
+import { NO_OUTCOME_WARNING } from "../../../migration/study-shard.ts";
+import { type Judgement, ofCandidate, withReasons } from "../../judgement/judge.ts";
+import { RUN_ERROR } from "../../judgement/judge-scenario.ts";
+import { fails } from "../../label.ts";
+import type { RuleRecord } from "../kept-rules.ts";
+import type { ChallengedVariant, VariantPolicy } from "./assess-variants.ts";
 import {
   type EvaluatedVariant,
   evaluateVariant,
   type UnchallengedVariant,
   variantVerdicts,
-} from "./evaluate-variant.js";
-import { type JudgedHead, rulesOfVariant } from "./study-judgement.js";
-import { studyChoice, type VariantChoice } from "./variant-choice.js";
+} from "./evaluate-variant.ts";
+import { type JudgedHead, rulesOfVariant } from "./study-judgement.ts";
+import { studyChoice, type VariantChoice } from "./variant-choice.ts";
 
 export interface SummarisedStudy {
   readonly summary: StudySummary;

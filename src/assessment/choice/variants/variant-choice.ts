@@ -10,34 +10,34 @@
  * with the first and 90 seconds with the second, against an objective of 3 minutes. The first is removed by `objectives`.
  */
 
-import type { VariantVerdict } from "../../../experiments/execution/kind.js";
-import type { StudyPlan } from "../../../experiments/execution/study-plan.js";
-import type { EtcdExperimentResult } from "../../../experiments/results/etcd-result.js";
+import type { VariantVerdict } from "../../../experiments/execution/kind.ts";
+import type { StudyPlan } from "../../../experiments/execution/study-plan.ts";
+import type { EtcdExperimentResult } from "../../../experiments/results/etcd-result.ts";
 import {
   etcdContests,
   etcdRankedName,
   studyContests,
   variantNamer,
-} from "../../../experiments/results/rankings.js";
-import type { LessSafe } from "../../../experiments/results/tuning.js";
-import type { Verdict } from "../../../experiments/runner/objectives.js";
+} from "../../../experiments/results/rankings.ts";
+import type { LessSafe } from "../../../experiments/results/tuning.ts";
+import type { Verdict } from "../../../experiments/runner/objectives.ts";
 import {
   type Choice,
   type Criterion,
   chooseByCriteria,
   meetingObjectives,
-} from "../../../experiments/statistics/choice.js";
+} from "../../../experiments/statistics/choice.ts";
 import {
   PENDING_METRIC,
   type PendingRisk,
   pendingRisk,
   placingAsMuch,
   workingAsMuch,
-} from "../../../experiments/statistics/placed-work.js";
-import { bestMean, type Contest, finiteValues } from "../../../experiments/statistics/ranking.js";
-import type { SlowerRecovery } from "../../../experiments/statistics/slower-recovery.js";
-import { isOf, type StudySummary, type VariantRow } from "../../../experiments/statistics/study-summary.js";
-import { keepingRules, type RuleRecord } from "../kept-rules.js";
+} from "../../../experiments/statistics/placed-work.ts";
+import { bestMean, type Contest, finiteValues } from "../../../experiments/statistics/ranking.ts";
+import type { SlowerRecovery } from "../../../experiments/statistics/slower-recovery.ts";
+import { isOf, type StudySummary, type VariantRow } from "../../../experiments/statistics/study-summary.ts";
+import { keepingRules, type RuleRecord } from "../kept-rules.ts";
 
 type VariantMerit = "isolation" | "placement" | "work" | "objectives" | "safety" | "primary";
 type VariantCriterion = Criterion<string, VariantMerit>;

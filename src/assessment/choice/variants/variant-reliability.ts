@@ -7,11 +7,11 @@
  * For example, a tuned variant beats its baseline on new seeds, but also has more nodes. The choice is unreliable, because
  * the exported scheduler configuration would not bring that gain by itself.
  */
-import type { Tuning } from "../../../experiments/results/tuning.js";
-import type { LenientPolicy } from "../../../scenario/plugin-points.js";
-import { type Judgement, withReasons } from "../../judgement/judge.js";
-import { UNRELIABLE_CHOICE } from "../../judgement/judge-scenario.js";
-import type { VariantChoice } from "./variant-choice.js";
+import type { Tuning } from "../../../experiments/results/tuning.ts";
+import type { LenientPolicy } from "../../../scenario/plugin-points.ts";
+import { type Judgement, withReasons } from "../../judgement/judge.ts";
+import { UNRELIABLE_CHOICE } from "../../judgement/judge-scenario.ts";
+import type { VariantChoice } from "./variant-choice.ts";
 
 /** Adds a reason to the judgement of the variants if the choice is unreliable. */
 export function judgeChoice(

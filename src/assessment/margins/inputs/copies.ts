@@ -6,16 +6,16 @@
  * the notice. The notice may then come after 7d - 24h - 30m.
  */
 
-import { present } from "../../../base/assert.js";
-import type { CleanCopy, CopySource, DamageFacts } from "../../../base/metrics/damage-facts.js";
-import { DAY, HOUR, MINUTE, type Micros, SECOND } from "../../../base/units/time.js";
-import type { BackupModel, RecoveryModel } from "../../../cluster/applications/rules/model.js";
-import { storeRulesOf } from "../../../cluster/applications/rules/places.js";
-import type { Model } from "../../../cluster/model/model.js";
-import { withBackup, withDelayedReplica, withLaterNotice } from "../changes.js";
-import type { MarginOutage } from "../outage.js";
-import type { InputKind } from "../types.js";
-import { damagesIn, hasStep, type MarginInputRow, type MarginSources, timeInput } from "./row.js";
+import { present } from "../../../base/assert.ts";
+import type { CleanCopy, CopySource, DamageFacts } from "../../../base/metrics/damage-facts.ts";
+import { DAY, HOUR, MINUTE, type Micros, SECOND } from "../../../base/units/time.ts";
+import type { BackupModel, RecoveryModel } from "../../../cluster/applications/rules/model.ts";
+import { storeRulesOf } from "../../../cluster/applications/rules/places.ts";
+import type { Model } from "../../../cluster/model/model.ts";
+import { withBackup, withDelayedReplica, withLaterNotice } from "../changes.ts";
+import type { MarginOutage } from "../outage.ts";
+import type { InputKind } from "../types.ts";
+import { damagesIn, hasStep, type MarginInputRow, type MarginSources, timeInput } from "./row.ts";
 
 /** A backup without a retention is simulated as kept, so no notice is too late for it. The search ends here. */
 const NOTICE_MAX_US = 30 * DAY;

@@ -1,11 +1,11 @@
 /** The input for the load: how busy the pods are, or a factor on the traffic if no single level describes them. */
 
-import { sumOf } from "../../../base/units/lists.js";
-import { fractionOf } from "../../../scenario/scalars.js";
-import type { ScenarioSpec } from "../../../scenario/schema/scenario.js";
-import { withMoreTraffic } from "../changes.js";
-import type { MarginOutage } from "../outage.js";
-import { clusterInput, type MarginInputRow, type MarginSources } from "./row.js";
+import { sumOf } from "../../../base/units/lists.ts";
+import { fractionOf } from "../../../scenario/scalars.ts";
+import type { ScenarioSpec } from "../../../scenario/schema/scenario.ts";
+import { withMoreTraffic } from "../changes.ts";
+import type { MarginOutage } from "../outage.ts";
+import { clusterInput, type MarginInputRow, type MarginSources } from "./row.ts";
 
 /** A scenario whose objectives hold at this multiple of its load is not limited by it. */
 const LOAD_FACTOR_MAX = 4;

@@ -1,10 +1,10 @@
 /** The inputs for how soon requests take another path: the timers of entry points, and those of routing. */
 
-import type { CompactRun } from "../../../base/metrics/replication.js";
-import { type Micros, SECOND } from "../../../base/units/time.js";
-import type { EntryPointModel } from "../../../cluster/entry-points/rules/model.js";
-import { usesEntryFailover } from "../../../cluster/model/network.js";
-import { mean } from "../../../engine/variates.js";
+import type { CompactRun } from "../../../base/metrics/replication.ts";
+import { type Micros, SECOND } from "../../../base/units/time.ts";
+import type { EntryPointModel } from "../../../cluster/entry-points/rules/model.ts";
+import { usesEntryFailover } from "../../../cluster/model/network.ts";
+import { mean } from "../../../engine/variates.ts";
 import {
   detectingUs,
   reroutingUs,
@@ -12,10 +12,10 @@ import {
   withEntryFailover,
   withEntryPoint,
   withRerouting,
-} from "../changes.js";
-import { hasCause, hasStage, type MarginOutage } from "../outage.js";
-import type { InputKind } from "../types.js";
-import { isDefault, losesOnlyOneNode, type MarginInputRow, type MarginSources, timeInput } from "./row.js";
+} from "../changes.ts";
+import { hasCause, hasStage, type MarginOutage } from "../outage.ts";
+import type { InputKind } from "../types.ts";
+import { isDefault, losesOnlyOneNode, type MarginInputRow, type MarginSources, timeInput } from "./row.ts";
 
 /** A scenario has either one time in which users move to another centre, or entry points with timers of their own. */
 export function entryPointTimers(sources: MarginSources): MarginInputRow[] {

@@ -1,16 +1,16 @@
 /** The input for the speed of people: one factor on all the times of all runbooks. */
 
-import { SECOND } from "../../../base/units/time.js";
-import { firstFailureUs } from "../../../outages/recovery-time.js";
-import { withSlowerPeople } from "../changes.js";
-import { hasStage, type MarginOutage } from "../outage.js";
+import { SECOND } from "../../../base/units/time.ts";
+import { firstFailureUs } from "../../../outages/recovery-time.ts";
+import { withSlowerPeople } from "../changes.ts";
+import { hasStage, type MarginOutage } from "../outage.ts";
 import {
   clusterInput,
   damagesIn,
   earliestFailureUs,
   type MarginInputRow,
   type MarginSources,
-} from "./row.js";
+} from "./row.ts";
 
 /** Slower people lose more of damaged data only once its clean copy is gone. That can take days, which are slow to simulate. */
 const DAMAGE_FACTOR_MAX = 10;

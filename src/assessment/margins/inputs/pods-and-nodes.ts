@@ -1,11 +1,11 @@
 /** The inputs for how soon a lost node is noticed, and how soon pods and nodes start. */
 
-import { sumOf } from "../../../base/units/lists.js";
-import { type Micros, SECOND } from "../../../base/units/time.js";
-import { clustersOf } from "../../../cluster/model/clusters.js";
-import type { Model } from "../../../cluster/model/model.js";
-import { gracePeriodsOf } from "../../../cluster/results/grace-periods.js";
-import { mean } from "../../../engine/variates.js";
+import { sumOf } from "../../../base/units/lists.ts";
+import { type Micros, SECOND } from "../../../base/units/time.ts";
+import { clustersOf } from "../../../cluster/model/clusters.ts";
+import type { Model } from "../../../cluster/model/model.ts";
+import { gracePeriodsOf } from "../../../cluster/results/grace-periods.ts";
+import { mean } from "../../../engine/variates.ts";
 import {
   withBoot,
   withDelivery,
@@ -13,8 +13,8 @@ import {
   withoutProvider,
   withProvisioning,
   withSlowerPods,
-} from "../changes.js";
-import { hasCause, hasStage, type MarginOutage } from "../outage.js";
+} from "../changes.ts";
+import { hasCause, hasStage, type MarginOutage } from "../outage.ts";
 import {
   clusterInput,
   earliestFailureUs,
@@ -23,7 +23,7 @@ import {
   type MarginInputRow,
   type MarginSources,
   timeInput,
-} from "./row.js";
+} from "./row.ts";
 
 export function nodeDetection(sources: MarginSources): MarginInputRow[] {
   const field = "controlPlane.controllerManager.nodeMonitorGracePeriod";

@@ -1,14 +1,14 @@
 /** A row of the table of inputs (table.ts), and what the rows of several files have in common. */
 
-import type { AssumptionCondition } from "../../../base/assumption.js";
-import type { DamageFacts } from "../../../base/metrics/damage-facts.js";
-import type { CompactRun } from "../../../base/metrics/replication.js";
-import { type Micros, SECOND } from "../../../base/units/time.js";
-import type { Model, ScenarioModel } from "../../../cluster/model/model.js";
-import { firstFailureUs } from "../../../outages/recovery-time.js";
-import type { ScenarioSpec } from "../../../scenario/schema/scenario.js";
-import type { MarginOutage } from "../outage.js";
-import type { InputKind, InputValue } from "../types.js";
+import type { AssumptionCondition } from "../../../base/assumption.ts";
+import type { DamageFacts } from "../../../base/metrics/damage-facts.ts";
+import type { CompactRun } from "../../../base/metrics/replication.ts";
+import { type Micros, SECOND } from "../../../base/units/time.ts";
+import type { Model, ScenarioModel } from "../../../cluster/model/model.ts";
+import { firstFailureUs } from "../../../outages/recovery-time.ts";
+import type { ScenarioSpec } from "../../../scenario/schema/scenario.ts";
+import type { MarginOutage } from "../outage.ts";
+import type { InputKind, InputValue } from "../types.ts";
 
 export interface MarginInputRow extends InputValue {
   /** Whether the outage waited for the input, or its loss of data depended on it. */

@@ -1,13 +1,13 @@
 /** The inputs of each store: how soon it fails over, and how far its replicas are behind. */
 
-import type { CompactRun } from "../../../base/metrics/replication.js";
-import { type Micros, SECOND } from "../../../base/units/time.js";
-import type { ApplicationModel } from "../../../cluster/applications/rules/model.js";
-import { storeRulesOf } from "../../../cluster/applications/rules/places.js";
-import { mean } from "../../../engine/variates.js";
-import { fullReference } from "../../../scenario/scalars.js";
-import { withDetection, withLag, withSlowerFailover } from "../changes.js";
-import type { MarginOutage } from "../outage.js";
+import type { CompactRun } from "../../../base/metrics/replication.ts";
+import { type Micros, SECOND } from "../../../base/units/time.ts";
+import type { ApplicationModel } from "../../../cluster/applications/rules/model.ts";
+import { storeRulesOf } from "../../../cluster/applications/rules/places.ts";
+import { mean } from "../../../engine/variates.ts";
+import { fullReference } from "../../../scenario/scalars.ts";
+import { withDetection, withLag, withSlowerFailover } from "../changes.ts";
+import type { MarginOutage } from "../outage.ts";
 import {
   damagesIn,
   hasStep,
@@ -16,7 +16,7 @@ import {
   type MarginInputRow,
   type MarginSources,
   timeInput,
-} from "./row.js";
+} from "./row.ts";
 
 /** For stores that run in pods. One that elects no new primary has nothing to detect. */
 export function storeDetection({ model }: MarginSources): MarginInputRow[] {

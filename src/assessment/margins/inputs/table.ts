@@ -11,15 +11,15 @@
  * To add an input, add its kind to ../types.ts, a row to a file of this folder, and its words to report/margin-text.ts.
  */
 
-import { placeholderPath } from "../../../scenario/assumptions.js";
-import type { ScenarioSpec } from "../../../scenario/schema/scenario.js";
-import { backups, delayedReplicas, notice } from "./copies.js";
-import { load } from "./load.js";
-import { entryPointTimers, rerouting } from "./network.js";
-import { people } from "./people.js";
-import { nodeDetection, nodeStart, podStart } from "./pods-and-nodes.js";
-import type { MarginInputRow, MarginSources } from "./row.js";
-import { replicationLag, storeDetection, storeFailover } from "./stores.js";
+import { placeholderPath } from "../../../scenario/assumptions.ts";
+import type { ScenarioSpec } from "../../../scenario/schema/scenario.ts";
+import { backups, delayedReplicas, notice } from "./copies.ts";
+import { load } from "./load.ts";
+import { entryPointTimers, rerouting } from "./network.ts";
+import { people } from "./people.ts";
+import { nodeDetection, nodeStart, podStart } from "./pods-and-nodes.ts";
+import type { MarginInputRow, MarginSources } from "./row.ts";
+import { replicationLag, storeDetection, storeFailover } from "./stores.ts";
 
 /** Margins that are equally tight are shown in this order. */
 const TABLE: readonly ((sources: MarginSources) => MarginInputRow[])[] = [

@@ -8,16 +8,16 @@
  * old at the notice, and must be kept for 24h50m. With its log, it ends just before the damage, so 20m of writes are lost.
  * A delayed replica loses the same, but only if its delay exceeds 50m.
  */
-import type { DataDamage } from "../../../base/failures/fault-injector.js";
+import type { DataDamage } from "../../../base/failures/fault-injector.ts";
 import {
   type CleanCopy,
   type CopyChoice,
   type CopySource,
   NO_CLEAN_COPY,
   type UnusableCopy,
-} from "../../../base/metrics/damage-facts.js";
-import type { Micros } from "../../../base/units/time.js";
-import type { BackupModel, DelayedReplicaModel, RecoveryModel } from "./model.js";
+} from "../../../base/metrics/damage-facts.ts";
+import type { Micros } from "../../../base/units/time.ts";
+import type { BackupModel, DelayedReplicaModel, RecoveryModel } from "./model.ts";
 
 /** The circumstances in which a restore starts. */
 export interface RestoreStart {

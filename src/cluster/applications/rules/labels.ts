@@ -1,5 +1,5 @@
 /** Decides which pods a Service selects when its selector has a label that moves with the primary. */
-import type { ApplicationModel, ApplicationService } from "./model.js";
+import type { ApplicationModel, ApplicationService } from "./model.ts";
 
 export function isSelected(
   endpoints: ApplicationService["endpoints"] | undefined,

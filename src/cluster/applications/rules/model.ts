@@ -1,10 +1,10 @@
 /** The compiled form of an application whose pods depend on each other, such as a database. */
 
-import { stepsWith } from "../../../base/step-kinds.js";
-import type { Micros } from "../../../base/units/time.js";
-import type { Variate } from "../../../base/units/variate.js";
-import type { Procedures } from "./procedures.js";
-import { majorityOf } from "./quorum.js";
+import { stepsWith } from "../../../base/step-kinds.ts";
+import type { Micros } from "../../../base/units/time.ts";
+import type { Variate } from "../../../base/units/variate.ts";
+import type { Procedures } from "./procedures.ts";
+import { majorityOf } from "./quorum.ts";
 
 /** What the pods of a workload do in their application. */
 export const ROLES = {

@@ -3,11 +3,11 @@
  * replicas (ISR) than min.insync.replicas, and otherwise waits for all of them (Partition.scala).
  */
 import { greatest, range, sum } from "d3-array";
-import { present } from "../../../base/assert.js";
-import type { PartitionFacts } from "../../../base/metrics/cause-facts.js";
-import { REPLICATION_FACTOR_MAX, type TopicModel } from "./model.js";
-import { replicaSets } from "./replica-sets.js";
-import { allOf, type Wait, type WritePart, type WritePlan } from "./write-plan.js";
+import { present } from "../../../base/assert.ts";
+import type { PartitionFacts } from "../../../base/metrics/cause-facts.ts";
+import { REPLICATION_FACTOR_MAX, type TopicModel } from "./model.ts";
+import { replicaSets } from "./replica-sets.ts";
+import { allOf, type Wait, type WritePart, type WritePlan } from "./write-plan.ts";
 
 export interface Broker {
   /** Its rack and its centre when the partitions were assigned. */

@@ -1,9 +1,9 @@
 /** A store whose members are in fixed places outside the cluster: a managed database, or the replicas of a volume. */
 
-import type { Micros } from "../../../base/units/time.js";
-import type { Topology } from "../../../topology/topology.js";
-import type { ApplicationModel, Instance, ReplicationModel } from "./model.js";
-import { PROCEDURE_NAMES, type Procedures } from "./procedures.js";
+import type { Micros } from "../../../base/units/time.ts";
+import type { Topology } from "../../../topology/topology.ts";
+import type { ApplicationModel, Instance, ReplicationModel } from "./model.ts";
+import { PROCEDURE_NAMES, type Procedures } from "./procedures.ts";
 
 export interface PlacedStoreModel
   extends Pick<

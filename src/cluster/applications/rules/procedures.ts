@@ -1,6 +1,6 @@
 /** What the steps of runbooks require of a product, and what they do to its members. */
-import type { Micros } from "../../../base/units/time.js";
-import { type ApplicationModel, neverStepsDown, quorumOf } from "./model.js";
+import type { Micros } from "../../../base/units/time.ts";
+import { type ApplicationModel, neverStepsDown, quorumOf } from "./model.ts";
 
 export const REQUIREMENTS = ["quorum", "lock", "synchronousStandby", "provider"] as const;
 export const REACHED_PRIMARY = ["handsOver", "isDemoted", "continues", "blocksStep"] as const;

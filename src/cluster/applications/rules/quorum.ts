@@ -1,5 +1,5 @@
 /** Decides who can lead and who can serve, given which members run and reach each other. */
-import type { Micros } from "../../../base/units/time.js";
+import type { Micros } from "../../../base/units/time.ts";
 
 /** A running member. */
 export interface Peer {

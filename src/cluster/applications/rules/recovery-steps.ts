@@ -2,8 +2,8 @@
  * Chooses the steps that recover a store from a loss. Generated runbooks, advice and fixes all take their steps from here,
  * so none of them names a step that is missing from the product's table of procedures.
  */
-import { type ApplicationModel, hasOneCopy, ROLES } from "./model.js";
-import { isDocumented, type ProcedureName, procedureOf, restoresAlone } from "./procedures.js";
+import { type ApplicationModel, hasOneCopy, ROLES } from "./model.ts";
+import { isDocumented, type ProcedureName, procedureOf, restoresAlone } from "./procedures.ts";
 
 /** What a loss leaves of a store. */
 export interface StoreLoss {

@@ -6,7 +6,7 @@
  * The caller gives the same number to all brokers that it need not tell apart, which keeps the result short.
  */
 import { rollup, sum } from "d3-array";
-import { assert } from "../../../base/assert.js";
+import { assert } from "../../../base/assert.ts";
 
 export interface ReplicaSet {
   /** The kind of each replica's broker, in ascending order. */

@@ -1,8 +1,8 @@
 /** Upper bounds for the time that the steps on data need by themselves. */
-import { type Micros, SECOND } from "../../../base/units/time.js";
-import { linkBetween, type Topology } from "../../../topology/topology.js";
-import type { ApplicationModel, DataStep, RecoveryModel } from "./model.js";
-import { storeOf } from "./places.js";
+import { type Micros, SECOND } from "../../../base/units/time.ts";
+import { linkBetween, type Topology } from "../../../topology/topology.ts";
+import type { ApplicationModel, DataStep, RecoveryModel } from "./model.ts";
+import { storeOf } from "./places.ts";
 
 /**
  * How long a replica takes to copy a store whose damaged data was restored, if the scenario gives no size or no rate. It

@@ -1,8 +1,8 @@
 /** What a write waits for, in terms of centres. A store decides this, and the network decides how long it takes. */
-import type { PartitionFacts } from "../../../base/metrics/cause-facts.js";
-import type { CauseName } from "../../../base/metrics/conditions.js";
-import type { StorageFault } from "../../../base/metrics/storage-faults.js";
-import type { Transport } from "../../network/rules/transport.js";
+import type { PartitionFacts } from "../../../base/metrics/cause-facts.ts";
+import type { CauseName } from "../../../base/metrics/conditions.ts";
+import type { StorageFault } from "../../../base/metrics/storage-faults.ts";
+import type { Transport } from "../../network/rules/transport.ts";
 
 /** A wait for the fastest `count` of some members. `to` has the centre of each. */
 export interface Wait {

@@ -1,12 +1,12 @@
 /** The compiled autoscaling settings of a scenario, as plain data. Times are in µs. */
 
-import type { Variate } from "../../../base/units/variate.js";
-import type { HorizontalPodAutoscaler } from "../../../kube/api/autoscaling.js";
-import type { NodePool } from "../../../kube/api/karpenter.js";
-import type { ScaleDownOptions } from "./cluster-autoscaler/scale-down.js";
-import type { ScaleUpOptions } from "./cluster-autoscaler/scale-up.js";
-import type { HorizontalFlags } from "./horizontal/types.js";
-import type { KarpenterSettings } from "./karpenter/types.js";
+import type { Variate } from "../../../base/units/variate.ts";
+import type { HorizontalPodAutoscaler } from "../../../kube/api/autoscaling.ts";
+import type { NodePool } from "../../../kube/api/karpenter.ts";
+import type { ScaleDownOptions } from "./cluster-autoscaler/scale-down.ts";
+import type { ScaleUpOptions } from "./cluster-autoscaler/scale-up.ts";
+import type { HorizontalFlags } from "./horizontal/types.ts";
+import type { KarpenterSettings } from "./karpenter/types.ts";
 
 /** The autoscalers that can be disabled for one policy when a scenario compares several policies. */
 export const AUTOSCALERS = ["horizontal", "nodes"] as const;

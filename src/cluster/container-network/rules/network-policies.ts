@@ -2,15 +2,15 @@
  * Evaluates NetworkPolicies. If no policy selects a pod for ingress or for egress, all its traffic in that
  * direction is allowed.
  */
-import type { LabelSelector, Labels } from "../../../kube/api/metadata.js";
+import type { LabelSelector, Labels } from "../../../kube/api/metadata.ts";
 import type {
   NetworkPolicy,
   NetworkPolicyPeer,
   NetworkPolicyPort,
   NetworkPolicyRule,
-} from "../../../kube/api/network-policies.js";
-import { compileLabelSelector } from "../../../kube/api/selectors.js";
-import { type AddressRange, readRange } from "./addresses/range.js";
+} from "../../../kube/api/network-policies.ts";
+import { compileLabelSelector } from "../../../kube/api/selectors.ts";
+import { type AddressRange, readRange } from "./addresses/range.ts";
 
 /** The pod fields that policies match on. */
 export interface PolicyPod {

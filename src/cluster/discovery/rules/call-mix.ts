@@ -1,5 +1,5 @@
 /** A call stands for reads and writes, and a request may make it several times. */
-import type { CallModel } from "./model.js";
+import type { CallModel } from "./model.ts";
 
 /** Returns the fraction of each kind. They are evaluated apart, because a write that is retried stays a write. */
 export function kindsOf({ reads = 0 }: CallModel): (readonly [fraction: number, isReading: boolean])[] {

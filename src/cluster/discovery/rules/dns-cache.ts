@@ -2,7 +2,7 @@
  * Computes how long CoreDNS and node-local caches serve stale DNS answers. Times are in µs, and random
  * numbers are uniform in [0, 1).
  */
-import { type Micros, SECOND } from "../../../base/units/time.js";
+import { type Micros, SECOND } from "../../../base/units/time.ts";
 
 /** The longest time for which NXDOMAIN is cached: the minimum TTL in CoreDNS's SOA record (plugin/kubernetes). */
 const NEGATIVE_US = 30 * SECOND;

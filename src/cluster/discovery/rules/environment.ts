@@ -1,5 +1,5 @@
 /** The Service environment variables that the kubelet sets, once, when it creates a container. */
-import type { Micros } from "../../../base/units/time.js";
+import type { Micros } from "../../../base/units/time.ts";
 
 export interface VariableFacts {
   readonly serviceCreatedUs: Micros;

@@ -2,7 +2,7 @@
  * The compiled service discovery settings: calls between Services, cluster DNS, and Services created during
  * the run.
  */
-import type { Micros } from "../../../base/units/time.js";
+import type { Micros } from "../../../base/units/time.ts";
 
 /** How a caller obtains the callee's address. */
 export type FoundBy = "dns" | "environment" | "address";

@@ -3,7 +3,7 @@
  * announces an anycast address. Measurements are in tools/recordings/front-doors. Times are in ms, and
  * random numbers are uniform in [0, 1).
  */
-import { type HostFailureMode, type RandomSource, refuses } from "./host-failures.js";
+import { type HostFailureMode, type RandomSource, refuses } from "./host-failures.ts";
 
 /** BIRD sets each timer to a random 75 to 100 % of its nominal value (RFC 4271, section 10). */
 export function jittered(ms: number, random: number): number {

@@ -7,7 +7,7 @@
  * follows the fraction of the checkers that is in each state. The verdict therefore needs no random numbers, and comes
  * to rest while the success rate is constant.
  */
-import type { HealthCheck } from "./model.js";
+import type { HealthCheck } from "./model.ts";
 
 const HEALTHY_CHECKERS_MIN = 0.18;
 /** A smaller movement of the checkers between their states can no longer change the verdict. */

@@ -5,7 +5,7 @@
  * and health checks. Without a name, the outermost entry point makes the choice, and so does a load balancer that lists
  * its backends. An ingress controller needs no instances, because its only state is that of its pods.
  */
-import type { EntryPointModel } from "./model.js";
+import type { EntryPointModel } from "./model.ts";
 
 export function isPerCluster(chain: readonly EntryPointModel[], position: number): boolean {
   const model = chain[position];

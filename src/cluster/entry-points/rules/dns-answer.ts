@@ -1,5 +1,5 @@
 /** Chooses the centres to which a DNS name resolves for one group of users. */
-import type { WeightedRecord } from "./model.js";
+import type { WeightedRecord } from "./model.ts";
 
 export interface Candidates {
   /** The centres that have a health check, in the order of preference. */

@@ -2,8 +2,8 @@
  * The ways in which an entry point's host can fail, and how long health checks take to detect failure and
  * recovery. Times are in ms, and random numbers are uniform in [0, 1).
  */
-import { MILLISECOND } from "../../../base/units/time.js";
-import type { HealthCheck } from "./model.js";
+import { MILLISECOND } from "../../../base/units/time.ts";
+import type { HealthCheck } from "./model.ts";
 
 /**
  * How a host has failed:

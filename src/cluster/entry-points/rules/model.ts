@@ -3,9 +3,9 @@
  * id.
  */
 
-import type { Micros } from "../../../base/units/time.js";
-import type { CloudProvider } from "../../../kube/api/cloud-providers.js";
-import type { PassiveHealth } from "./passive.js";
+import type { Micros } from "../../../base/units/time.ts";
+import type { CloudProvider } from "../../../kube/api/cloud-providers.ts";
+import type { PassiveHealth } from "./passive.ts";
 
 /** A machine or process that runs an entry point. Each host can fail independently. */
 export interface EntryPointHost {

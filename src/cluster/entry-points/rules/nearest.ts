@@ -1,6 +1,6 @@
 /** Says which centres are nearest to the users of one centre. */
-import { meanDelayUs } from "../../../topology/routing.js";
-import { clusterNames, linkBetween, type Topology } from "../../../topology/topology.js";
+import { meanDelayUs } from "../../../topology/routing.ts";
+import { clusterNames, linkBetween, type Topology } from "../../../topology/topology.ts";
 
 /** Returns 0 for the same centre, 1 for the same site, and 2 otherwise. */
 export function distance({ centres }: Topology, a: number, b: number): number {

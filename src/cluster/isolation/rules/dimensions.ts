@@ -2,7 +2,7 @@
  * The dimensions along which workloads can be isolated from each other, from coarse (site) to fine (container
  * runtime). The first four are also failure domains.
  */
-import { LABEL_HOSTNAME, LABEL_RACK, LABEL_REGION, LABEL_ZONE } from "../../../topology/topology.js";
+import { LABEL_HOSTNAME, LABEL_RACK, LABEL_REGION, LABEL_ZONE } from "../../../topology/topology.ts";
 
 /** Four failure domains, followed by four kinds of shared resource. */
 export const DIMENSIONS = [

@@ -1,18 +1,18 @@
 /** Enforces isolation rules by adding the corresponding Kubernetes fields to objects and nodes. */
 
-import type { PriorityClass } from "../../../kube/api/disruptions.js";
-import { newMetadata } from "../../../kube/api/metadata.js";
-import type { ResourceQuota } from "../../../kube/api/namespaces.js";
-import type { KubernetesObject } from "../../../kube/api/objects.js";
-import type { PodTemplate } from "../../../kube/api/pods.js";
-import { isSandbox } from "../../../kube/api/runtime-classes.js";
-import type { Taint } from "../../../kube/api/tolerations.js";
-import { isWorkload } from "../../../kube/rules/workload-kinds.js";
-import { compileNodeSelectorTerms, type NodePredicate } from "../../../policies/framework/node-selector.js";
-import type { TopologyNode } from "../../../topology/topology.js";
-import { fieldsOf, type PodFields, taintOf, withFields } from "./fields.js";
-import type { IsolationRule } from "./rules.js";
-import { type Workload, WorkloadResolver, workloadsOf } from "./workloads.js";
+import type { PriorityClass } from "../../../kube/api/disruptions.ts";
+import { newMetadata } from "../../../kube/api/metadata.ts";
+import type { ResourceQuota } from "../../../kube/api/namespaces.ts";
+import type { KubernetesObject } from "../../../kube/api/objects.ts";
+import type { PodTemplate } from "../../../kube/api/pods.ts";
+import { isSandbox } from "../../../kube/api/runtime-classes.ts";
+import type { Taint } from "../../../kube/api/tolerations.ts";
+import { isWorkload } from "../../../kube/rules/workload-kinds.ts";
+import { compileNodeSelectorTerms, type NodePredicate } from "../../../policies/framework/node-selector.ts";
+import type { TopologyNode } from "../../../topology/topology.ts";
+import { fieldsOf, type PodFields, taintOf, withFields } from "./fields.ts";
+import type { IsolationRule } from "./rules.ts";
+import { type Workload, WorkloadResolver, workloadsOf } from "./workloads.ts";
 
 /**
  * A stream of pods that are created during the run (an arrival stream), described as a workload, with its pod

@@ -10,16 +10,16 @@ import type {
   PreferredSchedulingTerm,
   TopologySpreadConstraint,
   WeightedPodAffinityTerm,
-} from "../../../kube/api/affinity.js";
-import type { Container } from "../../../kube/api/containers.js";
-import type { PriorityClass } from "../../../kube/api/disruptions.js";
-import { type LabelSelector, newMetadata } from "../../../kube/api/metadata.js";
-import type { PodSpec } from "../../../kube/api/pods.js";
-import { type RuntimeClass, withRuntimeClass } from "../../../kube/api/runtime-classes.js";
-import type { Taint, Toleration } from "../../../kube/api/tolerations.js";
-import { type Domain, TOPOLOGY_KEYS } from "./dimensions.js";
-import { fewestDomains, type IsolationRule } from "./rules.js";
-import type { Workload } from "./workloads.js";
+} from "../../../kube/api/affinity.ts";
+import type { Container } from "../../../kube/api/containers.ts";
+import type { PriorityClass } from "../../../kube/api/disruptions.ts";
+import { type LabelSelector, newMetadata } from "../../../kube/api/metadata.ts";
+import type { PodSpec } from "../../../kube/api/pods.ts";
+import { type RuntimeClass, withRuntimeClass } from "../../../kube/api/runtime-classes.ts";
+import type { Taint, Toleration } from "../../../kube/api/tolerations.ts";
+import { type Domain, TOPOLOGY_KEYS } from "./dimensions.ts";
+import { fewestDomains, type IsolationRule } from "./rules.ts";
+import type { Workload } from "./workloads.ts";
 
 /** The pod spec fields that one isolation rule adds to the pods of one workload. */
 export interface PodFields {

@@ -3,18 +3,18 @@
  * Default values are omitted.
  */
 
-import { formatQuantity } from "../../../base/units/quantity.js";
+import { formatQuantity } from "../../../base/units/quantity.ts";
 import type {
   Affinity,
   NodeSelectorTerm,
   PodAffinity,
   PodAffinityTerm,
   TopologySpreadConstraint,
-} from "../../../kube/api/affinity.js";
-import type { LabelSelector } from "../../../kube/api/metadata.js";
-import type { PodSpec } from "../../../kube/api/pods.js";
-import type { Toleration } from "../../../kube/api/tolerations.js";
-import { isSame } from "./fields.js";
+} from "../../../kube/api/affinity.ts";
+import type { LabelSelector } from "../../../kube/api/metadata.ts";
+import type { PodSpec } from "../../../kube/api/pods.ts";
+import type { Toleration } from "../../../kube/api/tolerations.ts";
+import { isSame } from "./fields.ts";
 
 type Plain = Readonly<Record<string, unknown>>;
 

@@ -1,8 +1,8 @@
 /** The compiled isolation settings: the rules, and the cluster as it would be without them. */
-import type { KubernetesObject } from "../../../kube/api/objects.js";
-import type { PodTemplate } from "../../../kube/api/pods.js";
-import type { TopologyNode } from "../../../topology/topology.js";
-import type { IsolationRule } from "./rules.js";
+import type { KubernetesObject } from "../../../kube/api/objects.ts";
+import type { PodTemplate } from "../../../kube/api/pods.ts";
+import type { TopologyNode } from "../../../topology/topology.ts";
+import type { IsolationRule } from "./rules.ts";
 
 export interface IsolationModel {
   /** These rules are already applied to the model's objects, arrivals and nodes. */

@@ -1,11 +1,11 @@
 /** A scenario's isolation rules as plain data, with workload names resolved. */
 
-import type { Quantity } from "../../../base/units/quantity.js";
-import type { NodeSelectorRequirement } from "../../../kube/api/affinity.js";
-import type { LabelSelector } from "../../../kube/api/metadata.js";
-import type { RuntimeClass } from "../../../kube/api/runtime-classes.js";
-import type { SecurityLevel } from "../../../kube/api/security.js";
-import type { Dimension, Domain, Level } from "./dimensions.js";
+import type { Quantity } from "../../../base/units/quantity.ts";
+import type { NodeSelectorRequirement } from "../../../kube/api/affinity.ts";
+import type { LabelSelector } from "../../../kube/api/metadata.ts";
+import type { RuntimeClass } from "../../../kube/api/runtime-classes.ts";
+import type { SecurityLevel } from "../../../kube/api/security.ts";
+import type { Dimension, Domain, Level } from "./dimensions.ts";
 
 export interface IsolationRule {
   /** The unique name under which the rule appears in results. */

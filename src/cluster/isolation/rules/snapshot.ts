@@ -3,19 +3,19 @@
  * and counts how many pods the loss of one failure domain would take down.
  */
 
-import { parseSubject } from "../../../base/metrics/subject.js";
-import type { Labels } from "../../../kube/api/metadata.js";
-import type { Node } from "../../../kube/api/nodes.js";
-import type { KubernetesObject } from "../../../kube/api/objects.js";
-import { isTerminal, type Pod } from "../../../kube/api/pods.js";
-import { isSandbox } from "../../../kube/api/runtime-classes.js";
-import { LABEL_POD_TEMPLATE_HASH } from "../../../kube/api/well-known.js";
-import { subjectOf, workloadKindOfSubject } from "../../../kube/rules/workload-kinds.js";
-import { Audit } from "./audit/audit.js";
-import type { CheckedRule, PodKind } from "./audit/check.js";
-import { DOMAINS, type Domain } from "./dimensions.js";
-import type { IsolationRule } from "./rules.js";
-import { type Workload, WorkloadResolver, workloadsOf } from "./workloads.js";
+import { parseSubject } from "../../../base/metrics/subject.ts";
+import type { Labels } from "../../../kube/api/metadata.ts";
+import type { Node } from "../../../kube/api/nodes.ts";
+import type { KubernetesObject } from "../../../kube/api/objects.ts";
+import { isTerminal, type Pod } from "../../../kube/api/pods.ts";
+import { isSandbox } from "../../../kube/api/runtime-classes.ts";
+import { LABEL_POD_TEMPLATE_HASH } from "../../../kube/api/well-known.ts";
+import { subjectOf, workloadKindOfSubject } from "../../../kube/rules/workload-kinds.ts";
+import { Audit } from "./audit/audit.ts";
+import type { CheckedRule, PodKind } from "./audit/check.ts";
+import { DOMAINS, type Domain } from "./dimensions.ts";
+import type { IsolationRule } from "./rules.ts";
+import { type Workload, WorkloadResolver, workloadsOf } from "./workloads.ts";
 
 /**
  * Labels that are unique to each pod of a StatefulSet. They are ignored so that the StatefulSet's pods can be

@@ -2,7 +2,7 @@
  * Accumulates the findings of the isolation audit over time. A state that lasts for no simulated time is
  * ignored.
  */
-import type { Micros } from "../../../base/units/time.js";
+import type { Micros } from "../../../base/units/time.ts";
 
 /** The violations of one isolation rule that began after the same injected failure. */
 export interface ViolationSummary {

@@ -3,18 +3,18 @@
  * workload is identified by the same key as in the results, such as `deployment/shop/web`.
  */
 
-import type { LabelSelector, Labels } from "../../../kube/api/metadata.js";
-import type { KubernetesObject } from "../../../kube/api/objects.js";
-import type { PodSpec, PodTemplate } from "../../../kube/api/pods.js";
+import type { LabelSelector, Labels } from "../../../kube/api/metadata.ts";
+import type { KubernetesObject } from "../../../kube/api/objects.ts";
+import type { PodSpec, PodTemplate } from "../../../kube/api/pods.ts";
 
-import { isSandbox } from "../../../kube/api/runtime-classes.js";
+import { isSandbox } from "../../../kube/api/runtime-classes.ts";
 import {
   isWorkload,
   podSpecOf,
   subjectOf,
   withController,
   workloadSize,
-} from "../../../kube/rules/workload-kinds.js";
+} from "../../../kube/rules/workload-kinds.ts";
 
 /** The label that the Job controller puts on its pods. */
 const JOB_NAME = "batch.kubernetes.io/job-name";

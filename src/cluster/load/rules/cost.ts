@@ -1,5 +1,5 @@
 /** The resource cost of a request, and the resulting capacity of a pod. */
-import { assert } from "../../../base/assert.js";
+import { assert } from "../../../base/assert.ts";
 
 export interface RequestCost {
   /** The CPU time of one request. */

@@ -3,7 +3,7 @@
  * responsible for the shortage. rankMemoryPressure and rankDiskPressureFunc in pkg/kubelet/eviction/helpers.go
  * apply the same order to both resources.
  */
-import type { ResourceHolder } from "../../../base/metrics/cause-facts.js";
+import type { ResourceHolder } from "../../../base/metrics/cause-facts.ts";
 
 /** A pod's use of one resource. */
 export interface ResourceUser {

@@ -11,10 +11,10 @@ import {
   isEmpty,
   probabilityAbove,
   probabilityOf,
-} from "../../network/rules/durations.js";
-import type { OutcomeTimes } from "../../network/rules/outcome.js";
-import type { ResponseTime } from "./queue.js";
-import { slowerThan, waitingProbability } from "./waiting.js";
+} from "../../network/rules/durations.ts";
+import type { OutcomeTimes } from "../../network/rules/outcome.ts";
+import type { ResponseTime } from "./queue.ts";
+import { slowerThan, waitingProbability } from "./waiting.ts";
 
 /** The upper bounds of the buckets start at 0.1 ms and grow by 20 % each. */
 const FIRST_US = 100;

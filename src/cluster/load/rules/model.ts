@@ -1,6 +1,6 @@
 /** The compiled load settings of a scenario, as plain data. Times are in µs. */
-import type { RequestCost } from "./cost.js";
-import type { RatePattern } from "./demand.js";
+import type { RequestCost } from "./cost.ts";
+import type { RatePattern } from "./demand.ts";
 
 export interface LoadModel {
   /** The length of one simulation step for the queues. */

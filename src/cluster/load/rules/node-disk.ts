@@ -6,15 +6,15 @@
  * Without a `size`, a disk is inferred from the allocatable `ephemeral-storage`. That is too small where storage is
  * reserved, as on GKE.
  */
-import type { ResourceHolder, Shortage } from "../../../base/metrics/cause-facts.js";
-import { namePattern } from "../../../base/name-pattern.js";
-import { type Quantity, wholeValue } from "../../../base/units/quantity.js";
-import { type Micros, SECOND } from "../../../base/units/time.js";
-import type { ResourceList } from "../../../kube/api/metadata.js";
-import type { Volume } from "../../../kube/api/pods.js";
-import type { TopologyNode } from "../../../topology/topology.js";
-import type { DiskAmount, DiskModel, DiskSettings, DiskWrite } from "./disk-model.js";
-import { largestHolder, type ResourceUser } from "./eviction.js";
+import type { ResourceHolder, Shortage } from "../../../base/metrics/cause-facts.ts";
+import { namePattern } from "../../../base/name-pattern.ts";
+import { type Quantity, wholeValue } from "../../../base/units/quantity.ts";
+import { type Micros, SECOND } from "../../../base/units/time.ts";
+import type { ResourceList } from "../../../kube/api/metadata.ts";
+import type { Volume } from "../../../kube/api/pods.ts";
+import type { TopologyNode } from "../../../topology/topology.ts";
+import type { DiskAmount, DiskModel, DiskSettings, DiskWrite } from "./disk-model.ts";
+import { largestHolder, type ResourceUser } from "./eviction.ts";
 
 /** Allocatable ephemeral-storage is the disk without the default threshold for nodefs, and without any reservation. */
 export const ALLOCATABLE_FRACTION = 0.9;

@@ -2,7 +2,7 @@
  * Decides which pods the kernel kills on a node that runs out of memory before the kubelet evicts one. Follows
  * pkg/kubelet/qos/policy.go, and the kernel's mm/oom_kill.c (oom_badness).
  */
-import type { QosClass } from "../../../kube/api/qos.js";
+import type { QosClass } from "../../../kube/api/qos.ts";
 
 export interface MemoryUser {
   readonly usedBytes: number;

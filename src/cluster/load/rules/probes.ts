@@ -2,8 +2,8 @@
  * Turns individual probe results into a health state, using thresholds of consecutive failures and successes
  * (pkg/kubelet/prober).
  */
-import { SECOND } from "../../../base/units/time.js";
-import type { Probe } from "../../../kube/api/containers.js";
+import { SECOND } from "../../../base/units/time.ts";
+import type { Probe } from "../../../kube/api/containers.ts";
 
 export interface ProbeRule {
   readonly periodUs: number;

@@ -1,8 +1,8 @@
 /** The time that a request spends in a pod, apart from its calls, as an outcome for the timeout rule. */
-import { exponential, fixed } from "../../network/rules/durations.js";
-import { type OutcomeTimes, sequence, sometimes, successAfter } from "../../network/rules/outcome.js";
-import { type QueueState, responseTime } from "./queue.js";
-import { waitingProbability } from "./waiting.js";
+import { exponential, fixed } from "../../network/rules/durations.ts";
+import { type OutcomeTimes, sequence, sometimes, successAfter } from "../../network/rules/outcome.ts";
+import { type QueueState, responseTime } from "./queue.ts";
+import { waitingProbability } from "./waiting.ts";
 
 /** Returns the outcome for a request that the queue has accepted: the backlog, a random wait and its service. */
 export function queueOutcome(

@@ -6,7 +6,7 @@
  * an M/M/c queue holds x requests on average. A steady load therefore has the response times of M/M/c, and
  * under overload the queue grows at the excess rate.
  */
-import { fullProbability, meanInSystem, slowerThan } from "./waiting.js";
+import { fullProbability, meanInSystem, slowerThan } from "./waiting.ts";
 
 /** The result of one step. Request counts are real numbers, because the model is a fluid. */
 export interface QueueStep {

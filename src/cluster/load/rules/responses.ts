@@ -3,8 +3,8 @@
  * a queue's state usually equals its previous state or that of a similar pod, so the result is an immutable
  * value that can be reused.
  */
-import { distributionOf, type Responded, type ResponseDistribution } from "./histogram.js";
-import { type QueueState, type ResponseTime, responseTime } from "./queue.js";
+import { distributionOf, type Responded, type ResponseDistribution } from "./histogram.ts";
+import { type QueueState, type ResponseTime, responseTime } from "./queue.ts";
 
 /** The response times of one queue state, for one client timeout. */
 export class Responses implements Responded {

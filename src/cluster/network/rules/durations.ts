@@ -8,7 +8,7 @@
  * Adding two distributions visits every pair of their bins, but often only the mean is read, or whether a distant
  * timeout can be reached. A {@link Deferred} distribution answers that without bins, and so does any sum or blend of one.
  */
-import type { Micros } from "../../../base/units/time.js";
+import type { Micros } from "../../../base/units/time.ts";
 
 export interface Bin {
   readonly probability: number;

@@ -5,7 +5,7 @@
  * which shares its centre's links but can fail alone, and last the provider's network outside the cluster.
  * Wherever the control plane's code takes a centre, it accepts any location.
  */
-import { clusterOfCentre, type Topology } from "../../../topology/topology.js";
+import { clusterOfCentre, type Topology } from "../../../topology/topology.ts";
 
 export interface ControlPlaneHost {
   readonly name: string;

@@ -3,8 +3,8 @@
  * succeeds or fails, after some time. The outcomes of consecutive parts add up, and a timeout applies to the sum.
  */
 
-import { assert } from "../../../base/assert.js";
-import { type Micros, SECOND } from "../../../base/units/time.js";
+import { assert } from "../../../base/assert.ts";
+import { type Micros, SECOND } from "../../../base/units/time.ts";
 import {
   binsOf,
   blend,
@@ -18,7 +18,7 @@ import {
   untilEnded,
   upTo,
   type Weighted,
-} from "./durations.js";
+} from "./durations.ts";
 
 /** The times until success and until failure. Their probabilities together sum to 1. */
 export interface OutcomeTimes {

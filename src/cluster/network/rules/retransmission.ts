@@ -1,5 +1,5 @@
 /** How TCP's retransmissions delay or save the traffic between centres (measured; see docs/concepts/network.md). */
-import { type Micros, SECOND } from "../../../base/units/time.js";
+import { type Micros, SECOND } from "../../../base/units/time.ts";
 
 /** Linux's first retransmission timeout on a link within a city. It doubles with each attempt. */
 const USUAL_TIMEOUT_US = 0.21 * SECOND;

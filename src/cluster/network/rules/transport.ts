@@ -2,8 +2,8 @@
  * The time that one request and its response spend on a link that delays and loses packets. Each is taken to fit
  * into one packet. The timers are those of Linux (include/net/tcp.h) and RFC 6298.
  */
-import { type Micros, SECOND } from "../../../base/units/time.js";
-import { blend, type Durations, expectedUs, fixed, sum } from "./durations.js";
+import { type Micros, SECOND } from "../../../base/units/time.ts";
+import { blend, type Durations, expectedUs, fixed, sum } from "./durations.ts";
 import {
   failureAfter,
   failureProbability,
@@ -13,7 +13,7 @@ import {
   SILENCE_US,
   sequence,
   successAfter,
-} from "./outcome.js";
+} from "./outcome.ts";
 
 /** TCP_TIMEOUT_INIT: a lost SYN is sent again after this time. */
 const SYN_TIMEOUT_US = SECOND;

@@ -4,10 +4,10 @@
  *
  * A canary keeps its share of the requests if it loses its pods during the run, whereas ingress-nginx would skip it.
  */
-import type { Canary } from "../../../kube/api/gateways.js";
-import { patternOf } from "../../../kube/api/patterns.js";
-import type { RouteObject } from "../../../kube/api/routes.js";
-import { type HttpRequest, headerOf, inOrderOfAge, type MatchedRule } from "./routes.js";
+import type { Canary } from "../../../kube/api/gateways.ts";
+import { patternOf } from "../../../kube/api/patterns.ts";
+import type { RouteObject } from "../../../kube/api/routes.ts";
+import { type HttpRequest, headerOf, inOrderOfAge, type MatchedRule } from "./routes.ts";
 
 /** Returns the canary of a rule, with the fraction of these requests that it takes. Only the first one counts. */
 export function canaryOf(

@@ -1,5 +1,5 @@
 /** The endpoints that one node's kube-proxy uses (CategorizeEndpoints in pkg/proxy/topology.go). */
-import type { ServiceRouting } from "../../../kube/api/services.js";
+import type { ServiceRouting } from "../../../kube/api/services.ts";
 
 /** The conditions and hints of a Service's endpoints. They are recorded only if something depends on them. */
 export interface EndpointDetails {

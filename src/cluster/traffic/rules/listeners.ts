@@ -2,10 +2,10 @@
  * Finds the routes that compete for a request. Ingresses compete within their class, and HTTPRoutes within a listener
  * of a Gateway (ParentReference and Listener in the Gateway API).
  */
-import type { Gateway, Listener, ParentReference } from "../../../kube/api/gateways.js";
-import type { KubernetesObject } from "../../../kube/api/objects.js";
-import type { RouteObject } from "../../../kube/api/routes.js";
-import { compileLabelSelector } from "../../../kube/api/selectors.js";
+import type { Gateway, Listener, ParentReference } from "../../../kube/api/gateways.ts";
+import type { KubernetesObject } from "../../../kube/api/objects.ts";
+import type { RouteObject } from "../../../kube/api/routes.ts";
+import { compileLabelSelector } from "../../../kube/api/selectors.ts";
 
 /** The routes that one proxy configuration has for a host. */
 export interface RouteTable {

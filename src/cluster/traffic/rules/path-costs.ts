@@ -1,7 +1,7 @@
 /**
  * The latency of a request path apart from the links between centres, in µs. The values are assumed.
  */
-import type { PathMode } from "../../container-network/rules/cni/types.js";
+import type { PathMode } from "../../container-network/rules/cni/types.ts";
 
 /**
  * The time to evaluate kube-proxy's rules for a new connection. iptables scans a list that grows with the

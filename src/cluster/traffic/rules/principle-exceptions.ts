@@ -2,9 +2,9 @@
  * Finds where a configuration departs from the principles of the Kubernetes network model, such as that every
  * pod has its own IP address, and names the objects that are responsible.
  */
-import type { KubernetesObject } from "../../../kube/api/objects.js";
-import { podSpecOf, subjectOf } from "../../../kube/rules/workload-kinds.js";
-import { PRINCIPLES, type Principle } from "../../container-network/rules/principles.js";
+import type { KubernetesObject } from "../../../kube/api/objects.ts";
+import { podSpecOf, subjectOf } from "../../../kube/rules/workload-kinds.ts";
+import { PRINCIPLES, type Principle } from "../../container-network/rules/principles.ts";
 
 export interface NetworkChoices {
   readonly objects: readonly KubernetesObject[];

@@ -7,11 +7,11 @@
  * For Azure Application Gateway, the longest matching path wins. The real one tries its rules in order, and ignores
  * case.
  */
-import type { KubernetesObject } from "../../../kube/api/objects.js";
-import { patternOf } from "../../../kube/api/patterns.js";
-import type { RouteBackend, RouteObject, RouteRule, RouteValue } from "../../../kube/api/routes.js";
-import type { Service, ServicePort } from "../../../kube/api/services.js";
-import { hostSpecificity, matchesHostname, routeTables } from "./listeners.js";
+import type { KubernetesObject } from "../../../kube/api/objects.ts";
+import { patternOf } from "../../../kube/api/patterns.ts";
+import type { RouteBackend, RouteObject, RouteRule, RouteValue } from "../../../kube/api/routes.ts";
+import type { Service, ServicePort } from "../../../kube/api/services.ts";
+import { hostSpecificity, matchesHostname, routeTables } from "./listeners.ts";
 
 export interface MatchedRule {
   readonly route: RouteObject;

@@ -1,12 +1,12 @@
 /** The Kubernetes objects of a job: ConfigMaps with the input files, a claim for the results and an Indexed Job. */
 import { basename, posix } from "node:path";
-import { VERSION } from "../../../base/version.js";
-import { writeYaml } from "../../../kube/read/yaml.js";
-import type { Experiment } from "../kind.js";
-import type { ClusterJobOptions } from "./options.js";
-import { packInputs, pieceName, unpackCommand } from "./packed-inputs.js";
-import type { Texts } from "./read-parts.js";
-import { jobName, taskScript } from "./task-script.js";
+import { VERSION } from "../../../base/version.ts";
+import { writeYaml } from "../../../kube/read/yaml.ts";
+import type { Experiment } from "../kind.ts";
+import type { ClusterJobOptions } from "./options.ts";
+import { packInputs, pieceName, unpackCommand } from "./packed-inputs.ts";
+import type { Texts } from "./read-parts.ts";
+import { jobName, taskScript } from "./task-script.ts";
 
 /** The exit codes for invalid input (2) and for an error in a run (3). Retrying does not help after either. */
 const PERMANENT_EXIT_CODES = [2, 3];

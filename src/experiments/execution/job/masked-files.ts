@@ -5,18 +5,18 @@
  * A part is a comment, a column of a table, or a word of a value that a reduced copy lacks. For example, without its second
  * and third word, `postgres://app:s3cret@db` becomes `postgres://x:x@db`.
  */
-import { isMapping } from "../../../base/units/plain-data.js";
-import { HEADER_LINE_MAX, recordsOf, SEPARATORS } from "../../../kube/read/csv.js";
-import type { Mapping } from "../../../kube/read/operators/manifest.js";
-import { reducedManifest } from "../../../kube/read/reduce/reduce.js";
+import { isMapping } from "../../../base/units/plain-data.ts";
+import { HEADER_LINE_MAX, recordsOf, SEPARATORS } from "../../../kube/read/csv.ts";
+import type { Mapping } from "../../../kube/read/operators/manifest.ts";
+import { reducedManifest } from "../../../kube/read/reduce/reduce.ts";
 import {
   commentsIn,
   type TextSpan,
   type WrittenScalar,
   writtenScalars,
-} from "../../../kube/read/reduce/unread-text.js";
-import { generatedDocument } from "../../../kube/read/yaml-document.js";
-import { reducedManifests } from "../../../scenario/init/piped.js";
+} from "../../../kube/read/reduce/unread-text.ts";
+import { generatedDocument } from "../../../kube/read/yaml-document.ts";
+import { reducedManifests } from "../../../scenario/init/piped.ts";
 
 export interface FilePart {
   /** Parts with the same text are likely to be read alike. */

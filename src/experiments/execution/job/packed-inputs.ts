@@ -6,11 +6,11 @@ import { createHash } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import { dirname, relative, resolve, sep } from "node:path";
 import { gzipSync } from "node:zlib";
-import { quoted } from "../../../base/shell-word.js";
-import { BadInput } from "../../input/bad-input.js";
-import { recordOfCopy } from "../../input/original-hashes.js";
-import type { ExperimentSource } from "../kind.js";
-import type { Texts } from "./read-parts.js";
+import { quoted } from "../../../base/shell-word.ts";
+import { BadInput } from "../../input/bad-input.ts";
+import { recordOfCopy } from "../../input/original-hashes.ts";
+import type { ExperimentSource } from "../kind.ts";
+import type { Texts } from "./read-parts.ts";
 
 const MIB = 2 ** 20;
 /**

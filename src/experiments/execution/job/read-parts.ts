@@ -8,9 +8,9 @@
  * For example, `DB_URL=postgres://app:s3cret@db` suggests a call to the Service `db`. That call is the same without `app`
  * and `s3cret`, so the job gets the name of the variable and `x://x:x@db`.
  */
-import { assert } from "../../../base/assert.js";
-import { isDeepEqual } from "../../../base/units/plain-data.js";
-import type { FilePart, MaskedFile } from "./masked-files.js";
+import { assert } from "../../../base/assert.ts";
+import { isDeepEqual } from "../../../base/units/plain-data.ts";
+import type { FilePart, MaskedFile } from "./masked-files.ts";
 
 /** The texts of files, by their absolute paths. */
 export type Texts = ReadonlyMap<string, string>;

@@ -1,10 +1,10 @@
 import { fileURLToPath } from "node:url";
-import { commandFile } from "../../../base/package-files.js";
-import { quoted } from "../../../base/shell-word.js";
-import { parseQuantity, wholeValue } from "../../../base/units/quantity.js";
-import type { Experiment } from "../kind.js";
-import type { ClusterJobOptions } from "./options.js";
-import { jobName, taskScript } from "./task-script.js";
+import { commandFile } from "../../../base/package-files.ts";
+import { quoted } from "../../../base/shell-word.ts";
+import { parseQuantity, wholeValue } from "../../../base/units/quantity.ts";
+import type { Experiment } from "../kind.ts";
+import type { ClusterJobOptions } from "./options.ts";
+import { jobName, taskScript } from "./task-script.ts";
 
 /**
  * Returns the Slurm array script. It uses the file paths as the user gave them, because sbatch runs the

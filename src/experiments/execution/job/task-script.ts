@@ -4,10 +4,10 @@
  * the first. Each marker is in the folder of its shard, so that it is deleted together with the shard's results.
  */
 import { createHash } from "node:crypto";
-import { quoted } from "../../../base/shell-word.js";
-import { VERSION } from "../../../base/version.js";
-import type { Experiment } from "../kind.js";
-import type { ClusterJobOptions } from "./options.js";
+import { quoted } from "../../../base/shell-word.ts";
+import { VERSION } from "../../../base/version.ts";
+import type { Experiment } from "../kind.ts";
+import type { ClusterJobOptions } from "./options.ts";
 
 export interface TaskSetup {
   /** The shell words that start Seatrial. */

@@ -4,13 +4,13 @@
  * check only the fields that are simulated. This module also checks the other fields, because an error in any
  * of them would make a real cluster reject the manifest. In the fields of inert-fields.ts, such an error is a warning.
  */
-import { apiVersionOf } from "../api-groups.js";
-import type { Field } from "../field.js";
-import { isEncryptedDocument } from "../sops.js";
-import { expectPresent } from "./rule.js";
-import { RULES } from "./rules.js";
-import { TYPES } from "./types.js";
-import { reportUnknownField } from "./unknown-fields.js";
+import { apiVersionOf } from "../api-groups.ts";
+import type { Field } from "../field.ts";
+import { isEncryptedDocument } from "../sops.ts";
+import { expectPresent } from "./rule.ts";
+import { RULES } from "./rules.ts";
+import { TYPES } from "./types.ts";
+import { reportUnknownField } from "./unknown-fields.ts";
 
 /**
  * Reports what the API server would reject in an object of a built-in kind. Other kinds are not checked. In a

@@ -2,8 +2,8 @@
  * The fields in which an invalid value is only a warning. Either the simulation does not read them, or it only
  * compares their text with other text, so it gives the same result whether or not the value is valid.
  */
-import type { YamlPath } from "../yaml-document.js";
-import { itemTypeOf, TYPES } from "./types.js";
+import type { YamlPath } from "../yaml-document.ts";
+import { itemTypeOf, TYPES } from "./types.ts";
 
 /** The fields by their API type in fields.ts. */
 const INERT: ReadonlyMap<string, readonly string[]> = new Map(

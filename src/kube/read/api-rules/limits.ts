@@ -3,12 +3,12 @@
  * pkg/apis/core/validation).
  */
 
-import { closestOf } from "../../../base/spelling.js";
-import { fromWhole } from "../../../base/units/quantity.js";
-import type { Field } from "../field.js";
-import { QUALIFIED_NAME } from "./names.js";
-import { amountOf, isResource, isWholeAmount } from "./resources.js";
-import { expectUnique, itemsOf, presentKeys, type Rules, textOf } from "./rule.js";
+import { closestOf } from "../../../base/spelling.ts";
+import { fromWhole } from "../../../base/units/quantity.ts";
+import type { Field } from "../field.ts";
+import { QUALIFIED_NAME } from "./names.ts";
+import { amountOf, isResource, isWholeAmount } from "./resources.ts";
+import { expectUnique, itemsOf, presentKeys, type Rules, textOf } from "./rule.ts";
 
 const LIMIT_TYPES = ["Container", "Pod", "PersistentVolumeClaim"];
 const AMOUNTS = ["min", "defaultRequest", "default", "max"] as const;

@@ -2,7 +2,7 @@
  * The formats of names and labels (k8s.io/apimachinery/pkg/util/validation), and functions that check fields
  * against them.
  */
-import type { Field } from "../field.js";
+import type { Field } from "../field.ts";
 
 export interface StringFormat {
   readonly fits: (text: string) => boolean;

@@ -1,6 +1,6 @@
 /** Validation of Services, Ingresses and NetworkPolicies (pkg/apis/{core,networking}/validation). */
 import ipaddr from "ipaddr.js";
-import type { Field } from "../field.js";
+import type { Field } from "../field.ts";
 import {
   ADDRESS,
   DNS_LABEL,
@@ -9,7 +9,7 @@ import {
   expectPortName,
   LABEL_VALUE,
   type StringFormat,
-} from "./names.js";
+} from "./names.ts";
 import {
   expectOneOf,
   expectPresent,
@@ -18,7 +18,7 @@ import {
   presentKeys,
   type Rules,
   textOf,
-} from "./rule.js";
+} from "./rule.ts";
 
 const CIDR: StringFormat = {
   fits: (text) => /^[^/]+\/[0-9]{1,3}$/.test(text) && ADDRESS.fits(text.slice(0, text.indexOf("/"))),

@@ -2,9 +2,9 @@
  * Validation of metadata, selectors and scheduling constraints (pkg/apis/core/validation and apimachinery's
  * metav1/validation).
  */
-import type { Field } from "../field.js";
-import { DNS_LABEL, expectFormat, expectKeys, LABEL_VALUE, QUALIFIED_NAME } from "./names.js";
-import { expectUnique, itemsOf, type Rules, textOf } from "./rule.js";
+import type { Field } from "../field.ts";
+import { DNS_LABEL, expectFormat, expectKeys, LABEL_VALUE, QUALIFIED_NAME } from "./names.ts";
+import { expectUnique, itemsOf, type Rules, textOf } from "./rule.ts";
 
 const CLUSTER_SCOPED_KINDS: ReadonlySet<string> = new Set([
   "CSINode",

@@ -2,7 +2,7 @@
  * Validation of pods, containers and volumes (ValidatePodSpec in pkg/apis/core/validation, and the functions
  * that it calls).
  */
-import type { Field } from "../field.js";
+import type { Field } from "../field.ts";
 import {
   ADDRESS,
   DNS_LABEL,
@@ -13,7 +13,7 @@ import {
   LABEL_VALUE,
   PORT_NAME_FORMAT,
   QUALIFIED_NAME,
-} from "./names.js";
+} from "./names.ts";
 import {
   expectAtLeast,
   expectOneOf,
@@ -24,7 +24,7 @@ import {
   presentKeys,
   type Rules,
   textOf,
-} from "./rule.js";
+} from "./rule.ts";
 
 const ID = { min: 0, max: 2 ** 31 - 1 } as const;
 const PORT = { min: 1, max: 65_535 } as const;

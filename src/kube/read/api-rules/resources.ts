@@ -3,11 +3,11 @@
  * its callers), PersistentVolumeClaims, PersistentVolumes and StorageClasses.
  */
 
-import { closestOf } from "../../../base/spelling.js";
-import { fromWhole, parseQuantity, type Quantity } from "../../../base/units/quantity.js";
-import type { Field } from "../field.js";
-import { DNS_SUBDOMAIN, expectFormat, QUALIFIED_NAME } from "./names.js";
-import { expectOneOf, expectPresent, itemsOf, presentKeys, type Rules, textOf } from "./rule.js";
+import { closestOf } from "../../../base/spelling.ts";
+import { fromWhole, parseQuantity, type Quantity } from "../../../base/units/quantity.ts";
+import type { Field } from "../field.ts";
+import { DNS_SUBDOMAIN, expectFormat, QUALIFIED_NAME } from "./names.ts";
+import { expectOneOf, expectPresent, itemsOf, presentKeys, type Rules, textOf } from "./rule.ts";
 
 const ONE = fromWhole(1);
 const CONTAINER_RESOURCES = ["cpu", "memory", "ephemeral-storage"];

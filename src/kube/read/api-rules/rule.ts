@@ -1,5 +1,5 @@
 /** The type of a validation rule, and helpers that the rules share. */
-import type { Field } from "../field.js";
+import type { Field } from "../field.ts";
 
 /**
  * A validation rule for one API type. It reports the errors in `field`, a value of that type. `object` is the

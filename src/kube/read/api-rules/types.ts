@@ -1,5 +1,5 @@
 /** The API types of the built-in kinds. */
-import { FIELDS } from "./fields.js";
+import { FIELDS } from "./fields.ts";
 
 /** Maps each API type to its fields and their types, parsed from fields.ts. */
 export const TYPES: ReadonlyMap<string, ReadonlyMap<string, string>> = new Map(

@@ -5,12 +5,12 @@
  * simulated. Only the misspelling of a field that the simulation needs is an error.
  */
 
-import { closestOf, editDistance } from "../../../base/spelling.js";
-import { isMapping } from "../../../base/units/plain-data.js";
-import type { Field } from "../field.js";
-import { UNKNOWN_FIELD } from "../problems.js";
-import { isInert } from "./inert-fields.js";
-import { itemTypeOf, TYPES } from "./types.js";
+import { closestOf, editDistance } from "../../../base/spelling.ts";
+import { isMapping } from "../../../base/units/plain-data.ts";
+import type { Field } from "../field.ts";
+import { UNKNOWN_FIELD } from "../problems.ts";
+import { isInert } from "./inert-fields.ts";
+import { itemTypeOf, TYPES } from "./types.ts";
 
 /** `parent` has the API type `type`, and is part of an object of the type `rootType`. */
 export function reportUnknownField(parent: Field, key: string, type: string, rootType: string): void {

@@ -2,8 +2,8 @@
  * Validation of workloads, PodDisruptionBudgets, autoscalers and PriorityClasses
  * (pkg/apis/{apps,batch,policy,autoscaling,scheduling}/validation).
  */
-import type { Field } from "../field.js";
-import { DNS_LABEL, expectFormat, type StringFormat } from "./names.js";
+import type { Field } from "../field.ts";
+import { DNS_LABEL, expectFormat, type StringFormat } from "./names.ts";
 import {
   expectAtLeast,
   expectAtMost100Percent,
@@ -15,7 +15,7 @@ import {
   type Rule,
   type Rules,
   textOf,
-} from "./rule.js";
+} from "./rule.ts";
 
 const PROGRESS_DEADLINE_SECONDS = 600;
 const INDEXED_PARALLELISM_MAX = 100_000;

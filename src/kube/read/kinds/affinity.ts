@@ -7,10 +7,10 @@ import type {
   PodAffinity,
   PodAffinityTerm,
   TopologySpreadConstraint,
-} from "../../api/affinity.js";
-import { parseInt64, type Taint, type Toleration } from "../../api/tolerations.js";
-import type { Field } from "../field.js";
-import { checkValues, readLabelSelector } from "./metadata.js";
+} from "../../api/affinity.ts";
+import { parseInt64, type Taint, type Toleration } from "../../api/tolerations.ts";
+import type { Field } from "../field.ts";
+import { checkValues, readLabelSelector } from "./metadata.ts";
 
 const NODE_OPERATORS = ["In", "NotIn", "Exists", "DoesNotExist", "Gt", "Lt"] as const;
 const TAINT_EFFECTS = ["NoSchedule", "PreferNoSchedule", "NoExecute"] as const;

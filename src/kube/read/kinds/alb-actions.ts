@@ -2,8 +2,8 @@
  * Reads the actions of the AWS Load Balancer Controller. An Ingress backend whose port is named `use-annotation` is
  * not a Service. It names an annotation, whose JSON forwards to weighted Services, redirects or gives a fixed response.
  */
-import type { RouteBackend, RouteRule } from "../../api/routes.js";
-import type { Field } from "../field.js";
+import type { RouteBackend, RouteRule } from "../../api/routes.ts";
+import type { Field } from "../field.ts";
 
 export const ACTION_PORT = "use-annotation";
 const GROUP = "alb.ingress.kubernetes.io";

@@ -3,7 +3,7 @@
  * pkg/apis/autoscaling/v2/defaults.go, and the limits from pkg/apis/autoscaling/validation.
  */
 
-import { milliValue } from "../../../base/units/quantity.js";
+import { milliValue } from "../../../base/units/quantity.ts";
 import type {
   AverageValueTarget,
   CrossVersionObjectReference,
@@ -16,9 +16,9 @@ import type {
   ScalingRules,
   UtilizationTarget,
   ValueTarget,
-} from "../../api/autoscaling.js";
-import type { Field } from "../field.js";
-import { readLabelSelector, readMetadata } from "./metadata.js";
+} from "../../api/autoscaling.ts";
+import type { Field } from "../field.ts";
+import { readLabelSelector, readMetadata } from "./metadata.ts";
 
 /** The CPU utilisation target that applies if the spec has no metric and no autoscaling/v1 target. */
 const DEFAULT_CPU_PERCENT = 80;

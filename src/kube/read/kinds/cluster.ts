@@ -1,15 +1,15 @@
 /** Reads Nodes, Namespaces, Services, PriorityClasses and PodDisruptionBudgets. */
 
-import type { PodDisruptionBudget, PriorityClass } from "../../api/disruptions.js";
-import type { ResourceList } from "../../api/metadata.js";
-import type { Namespace } from "../../api/namespaces.js";
-import type { ContainerImage, Node } from "../../api/nodes.js";
-import type { Service, ServicePort } from "../../api/services.js";
-import { HIGHEST_USER_DEFINABLE_PRIORITY, NODE_PRESSURE_TAINTS } from "../../api/well-known.js";
-import type { Field } from "../field.js";
-import { readTaint } from "./affinity.js";
-import { readIntOrPercent, readLabelSelector, readMetadata, readResourceList } from "./metadata.js";
-import { conditionOf } from "./pod.js";
+import type { PodDisruptionBudget, PriorityClass } from "../../api/disruptions.ts";
+import type { ResourceList } from "../../api/metadata.ts";
+import type { Namespace } from "../../api/namespaces.ts";
+import type { ContainerImage, Node } from "../../api/nodes.ts";
+import type { Service, ServicePort } from "../../api/services.ts";
+import { HIGHEST_USER_DEFINABLE_PRIORITY, NODE_PRESSURE_TAINTS } from "../../api/well-known.ts";
+import type { Field } from "../field.ts";
+import { readTaint } from "./affinity.ts";
+import { readIntOrPercent, readLabelSelector, readMetadata, readResourceList } from "./metadata.ts";
+import { conditionOf } from "./pod.ts";
 
 /** Only a kubelet reports resources. A manifest without any sets the labels or taints of a node that exists already. */
 export function isNodePatch(object: Field): boolean {

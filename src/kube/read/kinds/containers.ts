@@ -6,9 +6,9 @@ import {
   type Probe,
   type ResourceRequirements,
   withoutUserInfo,
-} from "../../api/containers.js";
-import type { Field } from "../field.js";
-import { readResourceList, withDefaults } from "./metadata.js";
+} from "../../api/containers.ts";
+import type { Field } from "../field.ts";
+import { readResourceList, withDefaults } from "./metadata.ts";
 
 const PULL_POLICIES = ["Always", "IfNotPresent", "Never"] as const;
 const PORT = { min: 1, max: 65_535 } as const;

@@ -1,13 +1,13 @@
 /** Reads a CronJob, with the defaults of pkg/apis/batch/v1/defaults.go. */
 
-import { closestOf } from "../../../base/spelling.js";
-import { parseDuration } from "../../../base/units/time.js";
-import type { CronJob } from "../../api/workloads.js";
-import { CRON_EXPECTED, parseCron } from "../cron.js";
-import type { Field } from "../field.js";
-import { findTimeZone, timeZoneNames } from "../time-zones.js";
-import { readMetadata } from "./metadata.js";
-import { readJobSpec } from "./workloads.js";
+import { closestOf } from "../../../base/spelling.ts";
+import { parseDuration } from "../../../base/units/time.ts";
+import type { CronJob } from "../../api/workloads.ts";
+import { CRON_EXPECTED, parseCron } from "../cron.ts";
+import type { Field } from "../field.ts";
+import { findTimeZone, timeZoneNames } from "../time-zones.ts";
+import { readMetadata } from "./metadata.ts";
+import { readJobSpec } from "./workloads.ts";
 
 /** The annotation that sets how long the containers run, as on Jobs and pods. */
 const DURATION = "seatrial.dev/duration";

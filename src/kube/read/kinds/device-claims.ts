@@ -1,6 +1,6 @@
 /** Reads ResourceClaims and ResourceClaimTemplates. */
 
-import { closestOf } from "../../../base/spelling.js";
+import { closestOf } from "../../../base/spelling.ts";
 import type {
   AllocatedDevice,
   DeviceAlternative,
@@ -9,12 +9,12 @@ import type {
   DeviceRequest,
   ResourceClaim,
   ResourceClaimTemplate,
-} from "../../api/devices.js";
-import type { Field } from "../field.js";
-import { readToleration } from "./affinity.js";
-import { expectKeys, expectOneOf, readNodeSelection } from "./device-fields.js";
-import { readSelectors } from "./device-selectors.js";
-import { readMetadata, readResourceList } from "./metadata.js";
+} from "../../api/devices.ts";
+import type { Field } from "../field.ts";
+import { readToleration } from "./affinity.ts";
+import { expectKeys, expectOneOf, readNodeSelection } from "./device-fields.ts";
+import { readSelectors } from "./device-selectors.ts";
+import { readMetadata, readResourceList } from "./metadata.ts";
 
 export function readResourceClaim(object: Field): ResourceClaim {
   const allocation = object.in("status", "allocation");

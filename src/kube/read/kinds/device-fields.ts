@@ -1,9 +1,9 @@
 /** Helpers that the readers of devices and of device claims share. */
 
-import { closestOf } from "../../../base/spelling.js";
-import type { NodeSelection } from "../../api/devices.js";
-import type { Field } from "../field.js";
-import { readNodeSelectorTerms } from "./affinity.js";
+import { closestOf } from "../../../base/spelling.ts";
+import type { NodeSelection } from "../../api/devices.ts";
+import type { Field } from "../field.ts";
+import { readNodeSelectorTerms } from "./affinity.ts";
 
 /**
  * Warns about members that are not among the space-separated `keys`. They are not errors, because these APIs

@@ -1,5 +1,5 @@
-import { selectorProblem } from "../../devices/selectors.js";
-import type { Field } from "../field.js";
+import { selectorProblem } from "../../devices/selectors.ts";
+import type { Field } from "../field.ts";
 
 /** Reads a list of CEL selectors and checks each expression. */
 export function readSelectors(list: Field): string[] {

@@ -1,5 +1,5 @@
 /** Reads DeviceClasses and ResourceSlices (resource.k8s.io/v1, v1beta2 and v1beta1). */
-import type { Quantity } from "../../../base/units/quantity.js";
+import type { Quantity } from "../../../base/units/quantity.ts";
 import {
   type Device,
   type DeviceAttribute,
@@ -7,13 +7,13 @@ import {
   type DeviceClass,
   qualifiedName,
   type ResourceSlice,
-} from "../../api/devices.js";
-import type { ResourceList } from "../../api/metadata.js";
-import { parseSemver } from "../../devices/semver.js";
-import type { Field } from "../field.js";
-import { expectKeys, expectOneOf, readNodeSelection } from "./device-fields.js";
-import { readSelectors } from "./device-selectors.js";
-import { readMetadata } from "./metadata.js";
+} from "../../api/devices.ts";
+import type { ResourceList } from "../../api/metadata.ts";
+import { parseSemver } from "../../devices/semver.ts";
+import type { Field } from "../field.ts";
+import { expectKeys, expectOneOf, readNodeSelection } from "./device-fields.ts";
+import { readSelectors } from "./device-selectors.ts";
+import { readMetadata } from "./metadata.ts";
 
 export function readDeviceClass(object: Field): DeviceClass {
   const spec = object.at("spec");

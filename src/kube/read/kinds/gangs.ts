@@ -1,7 +1,7 @@
 /** Reads Kubernetes' own gangs (scheduling.k8s.io), and the fields with which Jobs and pods join a gang. */
-import { type Gang, type GangPolicy, type SchedulingGroup, VOLCANO_SCHEDULER } from "../../api/gangs.js";
-import type { Field } from "../field.js";
-import { readMetadata } from "./metadata.js";
+import { type Gang, type GangPolicy, type SchedulingGroup, VOLCANO_SCHEDULER } from "../../api/gangs.ts";
+import type { Field } from "../field.ts";
+import { readMetadata } from "./metadata.ts";
 
 export function readNativePodGroup(object: Field): Gang {
   const spec = object.at("spec");

@@ -1,7 +1,7 @@
 /** Reads Gateways and ReferenceGrants (gateway.networking.k8s.io). */
-import type { Gateway, Listener, ReferenceGrant } from "../../api/gateways.js";
-import type { Field } from "../field.js";
-import { readLabelSelector, readMetadata } from "./metadata.js";
+import type { Gateway, Listener, ReferenceGrant } from "../../api/gateways.ts";
+import type { Field } from "../field.ts";
+import { readLabelSelector, readMetadata } from "./metadata.ts";
 
 export function readGateway(object: Field): Gateway {
   const spec = object.at("spec");

@@ -1,13 +1,13 @@
 /** Reads Karpenter's NodePools and NodeClaims. The defaults and limits are those of the CRDs of Karpenter 1.13. */
 
-import { closestOf } from "../../../base/spelling.js";
-import { HOUR, type Micros, parseDuration } from "../../../base/units/time.js";
-import type { NodeClaim, NodePool, NodePoolBudget, NodePoolRequirement } from "../../api/karpenter.js";
-import { CRON_EXPECTED, parseCron } from "../cron.js";
-import type { Field } from "../field.js";
-import { readTaint } from "./affinity.js";
-import { readMetadata, readResourceList } from "./metadata.js";
-import { conditionOf } from "./pod.js";
+import { closestOf } from "../../../base/spelling.ts";
+import { HOUR, type Micros, parseDuration } from "../../../base/units/time.ts";
+import type { NodeClaim, NodePool, NodePoolBudget, NodePoolRequirement } from "../../api/karpenter.ts";
+import { CRON_EXPECTED, parseCron } from "../cron.ts";
+import type { Field } from "../field.ts";
+import { readTaint } from "./affinity.ts";
+import { readMetadata, readResourceList } from "./metadata.ts";
+import { conditionOf } from "./pod.ts";
 
 export const DEFAULT_EXPIRE_AFTER_US: Micros = 720 * HOUR;
 const DEFAULT_BUDGET: NodePoolBudget = { nodes: { percent: 10 }, reasons: [] };

@@ -1,5 +1,5 @@
-import { closestOf } from "../../../base/spelling.js";
-import type { Field } from "../field.js";
+import { closestOf } from "../../../base/spelling.ts";
+import type { Field } from "../field.ts";
 
 /**
  * Returns the mapping at `path`, and warns about its keys that are not among the space-separated `known` ones.

@@ -1,17 +1,17 @@
 /** Reads the Configuration of Kueue's controller manager (config.kueue.x-k8s.io). */
 
-import { parseCompactDuration, SECOND } from "../../../base/units/time.js";
+import { parseCompactDuration, SECOND } from "../../../base/units/time.ts";
 import {
   DEFAULT_KUEUE_SETTINGS,
   DEFAULT_WAIT_FOR_PODS_READY,
   type FairSharingStrategy,
   type KueueConfiguration,
   type WaitForPodsReady,
-} from "../../api/kueue.js";
-import { newMetadata } from "../../api/metadata.js";
-import type { Field } from "../field.js";
-import { checkKnownFields } from "./known-fields.js";
-import { readLabelSelector } from "./metadata.js";
+} from "../../api/kueue.ts";
+import { newMetadata } from "../../api/metadata.ts";
+import type { Field } from "../field.ts";
+import { checkKnownFields } from "./known-fields.ts";
+import { readLabelSelector } from "./metadata.ts";
 
 const STRATEGIES: readonly FairSharingStrategy[] = ["LessThanOrEqualToFinalShare", "LessThanInitialShare"];
 

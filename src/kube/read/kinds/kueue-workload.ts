@@ -1,9 +1,9 @@
 /** Reads a Workload of Kueue, with the quota that its status says it holds or waits for. */
-import type { KueueWorkload, PodSet, PodSetAssignment } from "../../api/kueue.js";
-import type { ResourceList } from "../../api/metadata.js";
-import type { Field } from "../field.js";
-import { readMetadata, readResourceList } from "./metadata.js";
-import { conditionOf, readPodTemplate } from "./pod.js";
+import type { KueueWorkload, PodSet, PodSetAssignment } from "../../api/kueue.ts";
+import type { ResourceList } from "../../api/metadata.ts";
+import type { Field } from "../field.ts";
+import { readMetadata, readResourceList } from "./metadata.ts";
+import { conditionOf, readPodTemplate } from "./pod.ts";
 
 export function readKueueWorkload(object: Field): KueueWorkload {
   const spec = object.at("spec");

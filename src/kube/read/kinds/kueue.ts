@@ -1,5 +1,5 @@
 /** Reads Kueue's queues and flavors in the API versions v1beta2 and v1beta1. */
-import type { Quantity } from "../../../base/units/quantity.js";
+import type { Quantity } from "../../../base/units/quantity.ts";
 import type {
   ClusterQueue,
   Cohort,
@@ -8,11 +8,11 @@ import type {
   ResourceGroup,
   ResourceQuotas,
   WorkloadPriorityClass,
-} from "../../api/kueue.js";
-import type { Field } from "../field.js";
-import { readTaint, readToleration } from "./affinity.js";
-import { checkKnownFields } from "./known-fields.js";
-import { readLabelSelector, readMetadata } from "./metadata.js";
+} from "../../api/kueue.ts";
+import type { Field } from "../field.ts";
+import { readTaint, readToleration } from "./affinity.ts";
+import { checkKnownFields } from "./known-fields.ts";
+import { readLabelSelector, readMetadata } from "./metadata.ts";
 
 export function readResourceFlavor(object: Field): ResourceFlavor {
   const spec = checkKnownFields(object, ["spec"], "nodeLabels nodeTaints tolerations topologyName");

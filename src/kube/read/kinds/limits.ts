@@ -1,9 +1,9 @@
 /** Reads LimitRanges and ResourceQuotas, with the API server's defaults. */
 
-import type { ResourceList } from "../../api/metadata.js";
-import type { LimitRange, LimitRangeItem, QuotaScope, ResourceQuota } from "../../api/namespaces.js";
-import type { Field } from "../field.js";
-import { checkValues, readMetadata, readResourceList, SELECTOR_OPERATORS, withDefaults } from "./metadata.js";
+import type { ResourceList } from "../../api/metadata.ts";
+import type { LimitRange, LimitRangeItem, QuotaScope, ResourceQuota } from "../../api/namespaces.ts";
+import type { Field } from "../field.ts";
+import { checkValues, readMetadata, readResourceList, SELECTOR_OPERATORS, withDefaults } from "./metadata.ts";
 
 export function readLimitRange(object: Field): LimitRange {
   const spec = object.at("spec");

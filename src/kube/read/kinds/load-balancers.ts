@@ -1,7 +1,7 @@
 /** Reads IngressClasses, GatewayClasses and TargetGroupBindings. An invalid value in them is only a warning. */
-import type { ControllerClass, TargetGroupBinding } from "../../api/load-balancers.js";
-import type { Field } from "../field.js";
-import { readMetadata } from "./metadata.js";
+import type { ControllerClass, TargetGroupBinding } from "../../api/load-balancers.ts";
+import type { Field } from "../field.ts";
+import { readMetadata } from "./metadata.ts";
 
 export function readControllerClass(kind: ControllerClass["kind"]): (object: Field) => ControllerClass {
   const key = kind === "IngressClass" ? "controller" : "controllerName";

@@ -1,17 +1,17 @@
 /** Readers that all kinds share: metadata, label selectors, resource lists, and integers or percentages. */
 
-import type { Quantity } from "../../../base/units/quantity.js";
-import type { IntOrPercent } from "../../api/int-or-percent.js";
+import type { Quantity } from "../../../base/units/quantity.ts";
+import type { IntOrPercent } from "../../api/int-or-percent.ts";
 import type {
   LabelSelector,
   LabelSelectorRequirement,
   ObjectMeta,
   OwnerReference,
   ResourceList,
-} from "../../api/metadata.js";
-import { DNS_SUBDOMAIN } from "../api-rules/names.js";
-import type { Field } from "../field.js";
-import { isEncryptedValue } from "../sops.js";
+} from "../../api/metadata.ts";
+import { DNS_SUBDOMAIN } from "../api-rules/names.ts";
+import type { Field } from "../field.ts";
+import { isEncryptedValue } from "../sops.ts";
 
 export type Scope = "cluster" | "namespaced";
 

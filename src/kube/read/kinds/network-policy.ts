@@ -4,9 +4,9 @@ import type {
   NetworkPolicyPeer,
   NetworkPolicyPort,
   NetworkPolicyRule,
-} from "../../api/network-policies.js";
-import type { Field } from "../field.js";
-import { readLabelSelector, readMetadata } from "./metadata.js";
+} from "../../api/network-policies.ts";
+import type { Field } from "../field.ts";
+import { readLabelSelector, readMetadata } from "./metadata.ts";
 
 const PORT = { min: 1, max: 65_535 };
 const EVERYTHING = { matchLabels: {}, matchExpressions: [] };

@@ -1,7 +1,7 @@
 /** Reads a pod's references to ResourceClaims. The report page bundles the pod reader, so this must not import CEL. */
-import type { Pod, PodSpec } from "../../api/pods.js";
-import type { Field } from "../field.js";
-import { expectOneOf } from "./device-fields.js";
+import type { Pod, PodSpec } from "../../api/pods.ts";
+import type { Field } from "../field.ts";
+import { expectOneOf } from "./device-fields.ts";
 
 export function readPodResourceClaims(spec: Field): Pick<PodSpec, "resourceClaims"> {
   const resourceClaims = spec

@@ -1,8 +1,8 @@
 /** Reads how the containers of a pod can find Services. These fields are inert, so an invalid value counts as absent. */
-import type { PodResolver, PodSpec } from "../../api/pods.js";
-import { itemsOf } from "../api-rules/rule.js";
-import type { Field } from "../field.js";
-import { aliasedNames, lacksClusterDns } from "../reduce/resolver-settings.js";
+import type { PodResolver, PodSpec } from "../../api/pods.ts";
+import { itemsOf } from "../api-rules/rule.ts";
+import type { Field } from "../field.ts";
+import { aliasedNames, lacksClusterDns } from "../reduce/resolver-settings.ts";
 
 export function readPodDiscovery(
   spec: Field,

@@ -1,7 +1,7 @@
 /** Reads a PodGroup for gang scheduling (scheduling.x-k8s.io/v1alpha1, from scheduler-plugins). */
-import type { PodGroup } from "../../api/gangs.js";
-import type { Field } from "../field.js";
-import { readMetadata } from "./metadata.js";
+import type { PodGroup } from "../../api/gangs.ts";
+import type { Field } from "../field.ts";
+import { readMetadata } from "./metadata.ts";
 
 export function readPodGroup(object: Field): PodGroup {
   const spec = object.at("spec");

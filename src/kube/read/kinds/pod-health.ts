@@ -1,8 +1,8 @@
 /** Reads the parts of a pod's status that say why it does not serve. Messages are never read, because they can quote secrets. */
-import { sortTexts } from "../../../base/units/lists.js";
-import type { PodTrouble, WaitingContainer } from "../../api/pod-faults.js";
-import { isNormalStart, UNSCHEDULABLE } from "../../api/pod-faults.js";
-import type { Field } from "../field.js";
+import { sortTexts } from "../../../base/units/lists.ts";
+import type { PodTrouble, WaitingContainer } from "../../api/pod-faults.ts";
+import { isNormalStart, UNSCHEDULABLE } from "../../api/pod-faults.ts";
+import type { Field } from "../field.ts";
 
 /** After a run of this length, the kubelet resets a container's back-off (HasExpiredFunc in pkg/kubelet/kubelet.go). */
 const BACK_OFF_RESET_MS = 600_000;

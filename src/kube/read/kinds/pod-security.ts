@@ -3,7 +3,7 @@
  * k8s.io/pod-security-admission at version 1.35. The former annotations for AppArmor are not checked. Invalid fields are
  * reported by other readers.
  */
-import type { PodSecurity } from "../../api/security.js";
+import type { PodSecurity } from "../../api/security.ts";
 
 /** The capabilities that a container may add at the baseline level (check_capabilities_baseline.go). */
 const BASELINE_CAPABILITIES: readonly unknown[] = [

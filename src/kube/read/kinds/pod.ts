@@ -3,21 +3,21 @@
  * (k8s.io/kubernetes/pkg/apis/core/v1/defaults.go).
  */
 
-import type { ResourceRequirements } from "../../api/containers.js";
-import type { ResourceList } from "../../api/metadata.js";
-import { isMirrorPod, type Pod, type PodPhase, type PodSpec, type PodTemplate } from "../../api/pods.js";
-import { itemsOf } from "../api-rules/rule.js";
-import type { Field } from "../field.js";
-import { readAffinity, readSpreadConstraint, readToleration } from "./affinity.js";
-import { checkHostPorts, readContainers } from "./containers.js";
-import { readSchedulingGroup } from "./gangs.js";
-import { readMetadata, readResourceList } from "./metadata.js";
-import { readGeneratedClaims, readPodResourceClaims } from "./pod-claims.js";
-import { readPodDiscovery } from "./pod-discovery.js";
-import { readTrouble } from "./pod-health.js";
-import { podSecurityOf } from "./pod-security.js";
-import { podLevelResources } from "./resources.js";
-import { readVolume } from "./volumes.js";
+import type { ResourceRequirements } from "../../api/containers.ts";
+import type { ResourceList } from "../../api/metadata.ts";
+import { isMirrorPod, type Pod, type PodPhase, type PodSpec, type PodTemplate } from "../../api/pods.ts";
+import { itemsOf } from "../api-rules/rule.ts";
+import type { Field } from "../field.ts";
+import { readAffinity, readSpreadConstraint, readToleration } from "./affinity.ts";
+import { checkHostPorts, readContainers } from "./containers.ts";
+import { readSchedulingGroup } from "./gangs.ts";
+import { readMetadata, readResourceList } from "./metadata.ts";
+import { readGeneratedClaims, readPodResourceClaims } from "./pod-claims.ts";
+import { readPodDiscovery } from "./pod-discovery.ts";
+import { readTrouble } from "./pod-health.ts";
+import { podSecurityOf } from "./pod-security.ts";
+import { podLevelResources } from "./resources.ts";
+import { readVolume } from "./volumes.ts";
 
 const PHASES = [
   "Pending",

@@ -1,9 +1,9 @@
 /** Applies the defaults of pod-level resources (spec.resources). */
 
-import type { Quantity } from "../../../base/units/quantity.js";
-import type { Container, ResourceRequirements } from "../../api/containers.js";
-import { addResources, type ResourceList } from "../../api/metadata.js";
-import { withDefaults } from "./metadata.js";
+import type { Quantity } from "../../../base/units/quantity.ts";
+import type { Container, ResourceRequirements } from "../../api/containers.ts";
+import { addResources, type ResourceList } from "../../api/metadata.ts";
+import { withDefaults } from "./metadata.ts";
 
 /**
  * Fills in missing pod-level requests if the pod has pod-level limits. A missing request defaults to the

@@ -3,15 +3,15 @@
  * route requests to Services.
  */
 
-import { APPLICATION_GATEWAY, type ClassReference, cloudControllerOf } from "../../api/cloud-providers.js";
-import type { Canary, ParentReference } from "../../api/gateways.js";
-import type { ControllerClass } from "../../api/load-balancers.js";
-import { patternOf } from "../../api/patterns.js";
-import type { RouteBackend, RouteObject, RouteRule, RouteValue } from "../../api/routes.js";
-import { ANNOTATION_INGRESS_CLASS } from "../../api/well-known.js";
-import type { Field } from "../field.js";
-import { ACTION_PORT, type RouteAction, readAlbAction } from "./alb-actions.js";
-import { readMetadata } from "./metadata.js";
+import { APPLICATION_GATEWAY, type ClassReference, cloudControllerOf } from "../../api/cloud-providers.ts";
+import type { Canary, ParentReference } from "../../api/gateways.ts";
+import type { ControllerClass } from "../../api/load-balancers.ts";
+import { patternOf } from "../../api/patterns.ts";
+import type { RouteBackend, RouteObject, RouteRule, RouteValue } from "../../api/routes.ts";
+import { ANNOTATION_INGRESS_CLASS } from "../../api/well-known.ts";
+import type { Field } from "../field.ts";
+import { ACTION_PORT, type RouteAction, readAlbAction } from "./alb-actions.ts";
+import { readMetadata } from "./metadata.ts";
 
 const INGRESS_MATCH = { Exact: "exact", Prefix: "prefix" } as const;
 

@@ -1,8 +1,8 @@
 /** Reads a node.k8s.io/v1 RuntimeClass. */
-import type { RuntimeClass } from "../../api/runtime-classes.js";
-import type { Field } from "../field.js";
-import { readToleration } from "./affinity.js";
-import { readMetadata, readResourceList } from "./metadata.js";
+import type { RuntimeClass } from "../../api/runtime-classes.ts";
+import type { Field } from "../field.ts";
+import { readToleration } from "./affinity.ts";
+import { readMetadata, readResourceList } from "./metadata.ts";
 
 export function readRuntimeClass(object: Field): RuntimeClass {
   const scheduling = object.at("scheduling");

@@ -5,11 +5,11 @@ import {
   type HyperNode,
   type HyperNodeMember,
   VOLCANO_SCHEDULER,
-} from "../../api/gangs.js";
-import type { Job } from "../../api/workloads.js";
-import type { Field } from "../field.js";
-import { readLabelSelector, readMetadata } from "./metadata.js";
-import { readPodTemplate } from "./pod.js";
+} from "../../api/gangs.ts";
+import type { Job } from "../../api/workloads.ts";
+import type { Field } from "../field.ts";
+import { readLabelSelector, readMetadata } from "./metadata.ts";
+import { readPodTemplate } from "./pod.ts";
 
 const DEFAULT_MAX_RETRY = 3;
 

@@ -3,9 +3,9 @@
  * server's defaults.
  */
 
-import { driverOf, handleOf, MIGRATED_SOURCES } from "../../api/migrated-volumes.js";
-import type { InTreeDisk, Volume } from "../../api/pods.js";
-import { isNetworkStorage, isZoneLabel } from "../../api/provisioners.js";
+import { driverOf, handleOf, MIGRATED_SOURCES } from "../../api/migrated-volumes.ts";
+import type { InTreeDisk, Volume } from "../../api/pods.ts";
+import { isNetworkStorage, isZoneLabel } from "../../api/provisioners.ts";
 import type {
   AccessMode,
   ClaimSpec,
@@ -19,10 +19,10 @@ import type {
   StorageClass,
   TopologySelectorTerm,
   VolumeAttachment,
-} from "../../api/storage.js";
-import type { Field } from "../field.js";
-import { readNodeSelectorTerms } from "./affinity.js";
-import { readLabelSelector, readMetadata } from "./metadata.js";
+} from "../../api/storage.ts";
+import type { Field } from "../field.ts";
+import { readNodeSelectorTerms } from "./affinity.ts";
+import { readLabelSelector, readMetadata } from "./metadata.ts";
 
 const ACCESS_MODES = [
   "ReadWriteOnce",

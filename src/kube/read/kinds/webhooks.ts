@@ -4,9 +4,9 @@ import {
   type ControllerWrite,
   type Webhook,
   type WebhookConfiguration,
-} from "../../api/webhooks.js";
-import type { Field } from "../field.js";
-import { readLabelSelector, readMetadata } from "./metadata.js";
+} from "../../api/webhooks.ts";
+import type { Field } from "../field.ts";
+import { readLabelSelector, readMetadata } from "./metadata.ts";
 
 /** The default of `timeoutSeconds`. */
 const TIMEOUT_SECONDS = 10;

@@ -1,9 +1,9 @@
 /** Reads the kinds that own pods, with the defaults of pkg/apis/{apps,batch,core}/v1/defaults.go. */
 
-import type { IntOrPercent } from "../../api/int-or-percent.js";
-import type { LabelSelector } from "../../api/metadata.js";
-import { emptyPodSpec, type PodTemplate } from "../../api/pods.js";
-import { compileLabelSelector } from "../../api/selectors.js";
+import type { IntOrPercent } from "../../api/int-or-percent.ts";
+import type { LabelSelector } from "../../api/metadata.ts";
+import { emptyPodSpec, type PodTemplate } from "../../api/pods.ts";
+import { compileLabelSelector } from "../../api/selectors.ts";
 import type {
   DaemonSet,
   Deployment,
@@ -11,12 +11,12 @@ import type {
   ReplicaSet,
   ReplicationController,
   StatefulSet,
-} from "../../api/workloads.js";
-import type { Field } from "../field.js";
-import { readJobGang } from "./gangs.js";
-import { readIntOrPercent, readLabelSelector, readMetadata } from "./metadata.js";
-import { conditionOf, readPodTemplate } from "./pod.js";
-import { readClaimTemplate } from "./volumes.js";
+} from "../../api/workloads.ts";
+import type { Field } from "../field.ts";
+import { readJobGang } from "./gangs.ts";
+import { readIntOrPercent, readLabelSelector, readMetadata } from "./metadata.ts";
+import { conditionOf, readPodTemplate } from "./pod.ts";
+import { readClaimTemplate } from "./volumes.ts";
 
 const COUNT = { min: 0 } as const;
 const PROGRESS_DEADLINE_SECONDS = 600;

@@ -2,12 +2,12 @@
  * Argo Rollouts. Outside an update, a Rollout keeps its pods as a Deployment does. Source:
  * docs/features/specification.md.
  */
-import { valueAt } from "../../../base/units/plain-data.js";
-import { ANNOTATION_SCALE_DOWN_DELAY } from "../../api/well-known.js";
-import type { Field } from "../field.js";
-import { TEMPLATE, WORKLOAD_PATHS } from "./field-paths.js";
-import { type Labels, or, pick } from "./manifest.js";
-import type { ExpansionContext, Operator } from "./operator.js";
+import { valueAt } from "../../../base/units/plain-data.ts";
+import { ANNOTATION_SCALE_DOWN_DELAY } from "../../api/well-known.ts";
+import type { Field } from "../field.ts";
+import { TEMPLATE, WORKLOAD_PATHS } from "./field-paths.ts";
+import { type Labels, or, pick } from "./manifest.ts";
+import type { ExpansionContext, Operator } from "./operator.ts";
 
 export const ARGO_ROLLOUT: Operator = {
   group: "argoproj.io",

@@ -1,6 +1,6 @@
 /** CloudNativePG. Source: pkg/specs (pods.go, services.go, poddisruptionbudget.go, pgbouncer) of the operator. */
-import { parseGoDuration } from "../../../base/units/time.js";
-import type { Field } from "../field.js";
+import { parseGoDuration } from "../../../base/units/time.ts";
+import type { Field } from "../field.ts";
 import {
   addressSecret,
   antiAffinity,
@@ -17,8 +17,8 @@ import {
   pick,
   service,
   statefulSet,
-} from "./manifest.js";
-import type { Operator } from "./operator.js";
+} from "./manifest.ts";
+import type { Operator } from "./operator.ts";
 
 const GROUP = "postgresql.cnpg.io";
 const PORT = 5432;

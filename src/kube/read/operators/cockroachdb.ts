@@ -9,8 +9,8 @@ import {
   placementIn,
   service,
   statefulSet,
-} from "./manifest.js";
-import type { Operator } from "./operator.js";
+} from "./manifest.ts";
+import type { Operator } from "./operator.ts";
 
 export const COCKROACHDB_CLUSTER: Operator = {
   group: "crdb.cockroachlabs.com",

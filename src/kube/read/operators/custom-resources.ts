@@ -5,19 +5,19 @@
  * only passes its serving rule on to the existing ones, and adds the Services and budgets that are missing.
  */
 
-import type { KubernetesObject } from "../../api/objects.js";
-import { compileMatchLabels } from "../../api/selectors.js";
-import { ANNOTATION_APPLICATION, ANNOTATION_OPERATOR } from "../../api/well-known.js";
-import { controllerOf } from "../../rules/snapshot/controllers.js";
-import { isWorkload, workloadKindOf } from "../../rules/workload-kinds.js";
-import { groupOf } from "../api-groups.js";
-import { DNS_LABEL, expectFormat } from "../api-rules/names.js";
-import type { Field } from "../field.js";
-import { readMetadata } from "../kinds/metadata.js";
-import { readOrLeaveOut } from "../unreadable.js";
-import { type Manifest, type Mapping, patched } from "./manifest.js";
-import type { CustomResource, ExpansionContext, Operator } from "./operator.js";
-import { OPERATORS, operatorId } from "./registry.js";
+import type { KubernetesObject } from "../../api/objects.ts";
+import { compileMatchLabels } from "../../api/selectors.ts";
+import { ANNOTATION_APPLICATION, ANNOTATION_OPERATOR } from "../../api/well-known.ts";
+import { controllerOf } from "../../rules/snapshot/controllers.ts";
+import { isWorkload, workloadKindOf } from "../../rules/workload-kinds.ts";
+import { groupOf } from "../api-groups.ts";
+import { DNS_LABEL, expectFormat } from "../api-rules/names.ts";
+import type { Field } from "../field.ts";
+import { readMetadata } from "../kinds/metadata.ts";
+import { readOrLeaveOut } from "../unreadable.ts";
+import { type Manifest, type Mapping, patched } from "./manifest.ts";
+import type { CustomResource, ExpansionContext, Operator } from "./operator.ts";
+import { OPERATORS, operatorId } from "./registry.ts";
 
 /** An object and the field that it was read from. */
 export interface ReadObject {

@@ -1,7 +1,7 @@
 /** Elastic Cloud on Kubernetes. Source: pkg/controller/elasticsearch (nodespec, pdb, label) and pkg/controller/kibana. */
 
-import type { Field } from "../field.js";
-import { inItem, placementAt } from "./field-paths.js";
+import type { Field } from "../field.ts";
+import { inItem, placementAt } from "./field-paths.ts";
 import {
   antiAffinity,
   budget,
@@ -19,8 +19,8 @@ import {
   statefulSet,
   timerVariables,
   ZONE,
-} from "./manifest.js";
-import type { Operator } from "./operator.js";
+} from "./manifest.ts";
+import type { Operator } from "./operator.ts";
 
 const PREFIX = "elasticsearch.k8s.elastic.co";
 const DATA_VOLUME = "elasticsearch-data";

@@ -1,7 +1,7 @@
 /** Where a manifest or a custom resource keeps the settings of a workload, so that a fix can edit them. */
-import { valueAt } from "../../../base/units/plain-data.js";
-import type { YamlPath } from "../yaml-document.js";
-import type { Mapping } from "./manifest.js";
+import { valueAt } from "../../../base/units/plain-data.ts";
+import type { YamlPath } from "../yaml-document.ts";
+import type { Mapping } from "./manifest.ts";
 
 /** The paths of a workload's settings in the object that the user wrote. A setting without a path cannot be edited. */
 export interface FieldPaths {

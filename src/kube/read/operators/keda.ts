@@ -1,7 +1,7 @@
 /** KEDA's ScaledObject becomes a HorizontalPodAutoscaler. Source: apis/keda/v1alpha1/scaledobject_types.go. */
-import type { Field } from "../field.js";
-import { COUNT, type Mapping } from "./manifest.js";
-import type { ExpansionContext, Operator } from "./operator.js";
+import type { Field } from "../field.ts";
+import { COUNT, type Mapping } from "./manifest.ts";
+import type { ExpansionContext, Operator } from "./operator.ts";
 
 const PAUSED = "autoscaling.keda.sh/paused";
 

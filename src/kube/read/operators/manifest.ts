@@ -3,9 +3,9 @@
  * Field of the custom resource. An absent Field leaves its key out, and an invalid one is reported where the user
  * wrote it (see `Field.derive`).
  */
-import { isMapping } from "../../../base/units/plain-data.js";
-import { ANNOTATION_APPLICATION } from "../../api/well-known.js";
-import { Field } from "../field.js";
+import { isMapping } from "../../../base/units/plain-data.ts";
+import { ANNOTATION_APPLICATION } from "../../api/well-known.ts";
+import { Field } from "../field.ts";
 
 export type Mapping = Readonly<Record<string, unknown>>;
 export type Labels = Readonly<Record<string, string>>;

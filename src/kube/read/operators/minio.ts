@@ -1,6 +1,6 @@
 /** The MinIO operator. Source: pkg/apis/minio.min.io/v2 (names.go, constants.go). It adds no anti-affinity. */
-import { COUNT, claimFrom, FOR_PEERS, placementIn, service, statefulSet } from "./manifest.js";
-import type { Operator } from "./operator.js";
+import { COUNT, claimFrom, FOR_PEERS, placementIn, service, statefulSet } from "./manifest.ts";
+import type { Operator } from "./operator.ts";
 
 export const MINIO_TENANT: Operator = {
   group: "minio.min.io",

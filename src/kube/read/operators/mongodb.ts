@@ -3,7 +3,7 @@
  * anti-affinity.
  */
 
-import { placementAt, TEMPLATE } from "./field-paths.js";
+import { placementAt, TEMPLATE } from "./field-paths.ts";
 import {
   addressSecret,
   COUNT,
@@ -14,8 +14,8 @@ import {
   service,
   statefulSet,
   timerVariables,
-} from "./manifest.js";
-import type { Operator } from "./operator.js";
+} from "./manifest.ts";
+import type { Operator } from "./operator.ts";
 
 const RESOURCES = { requests: { cpu: "500m", memory: "400M" }, limits: { cpu: "1", memory: "500M" } };
 const VOLUMES = { "data-volume": "10G", "logs-volume": "2G" };

@@ -1,5 +1,5 @@
 /** The OpenSearch operator, which has two API groups. Source: pkg/builders/cluster.go and pkg/helpers. */
-import { ELASTIC_TIMERS } from "./elastic.js";
+import { ELASTIC_TIMERS } from "./elastic.ts";
 import {
   antiAffinity,
   budget,
@@ -12,8 +12,8 @@ import {
   service,
   statefulSet,
   timerVariables,
-} from "./manifest.js";
-import type { Operator } from "./operator.js";
+} from "./manifest.ts";
+import type { Operator } from "./operator.ts";
 
 export const OPENSEARCH_CLUSTERS: readonly Operator[] = [
   openSearch("opensearch.org", "opensearch.org"),

@@ -1,7 +1,7 @@
 /** The interface between the manifest reader and the files that each describe one operator. */
-import type { Field } from "../field.js";
-import type { FieldPaths } from "./field-paths.js";
-import type { Manifest, Mapping } from "./manifest.js";
+import type { Field } from "../field.ts";
+import type { FieldPaths } from "./field-paths.ts";
+import type { Manifest, Mapping } from "./manifest.ts";
 
 export interface Operator {
   readonly group: string;

@@ -3,8 +3,8 @@
  * zalando/postgres-operator; internal/controller/postgrescluster and internal/naming of CrunchyData/postgres-operator.
  */
 
-import type { Field } from "../field.js";
-import { inItem, placementAt } from "./field-paths.js";
+import type { Field } from "../field.ts";
+import { inItem, placementAt } from "./field-paths.ts";
 import {
   addressSecret,
   antiAffinity,
@@ -24,8 +24,8 @@ import {
   spread,
   statefulSet,
   ZONE,
-} from "./manifest.js";
-import type { CustomResource, ExpansionContext, Operator } from "./operator.js";
+} from "./manifest.ts";
+import type { CustomResource, ExpansionContext, Operator } from "./operator.ts";
 
 const PORT = 5432;
 

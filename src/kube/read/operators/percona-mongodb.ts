@@ -1,5 +1,5 @@
 /** Percona's operator for MongoDB. Source: pkg/psmdb, pkg/naming and pkg/apis/psmdb/v1/psmdb_defaults.go. */
-import type { Field } from "../field.js";
+import type { Field } from "../field.ts";
 import {
   antiAffinity,
   budget,
@@ -14,8 +14,8 @@ import {
   placementIn,
   service,
   statefulSet,
-} from "./manifest.js";
-import type { Operator } from "./operator.js";
+} from "./manifest.ts";
+import type { Operator } from "./operator.ts";
 
 const PORT = 27_017;
 

@@ -2,10 +2,10 @@
  * The kinds that run groups of pods for distributed inference and training. Sources: api/leaderworkerset/v1 and
  * pkg/webhooks of kubernetes-sigs/lws; api/jobset/v1alpha2 and pkg/webhooks of kubernetes-sigs/jobset.
  */
-import { DURATION_ANNOTATION } from "../../api/well-known.js";
-import type { Field } from "../field.js";
-import { COUNT, type Manifest, patched, statefulSet } from "./manifest.js";
-import type { Operator } from "./operator.js";
+import { DURATION_ANNOTATION } from "../../api/well-known.ts";
+import type { Field } from "../field.ts";
+import { COUNT, type Manifest, patched, statefulSet } from "./manifest.ts";
+import type { Operator } from "./operator.ts";
 
 const LWS = "leaderworkerset.sigs.k8s.io";
 const JOBSET = "jobset.sigs.k8s.io";

@@ -3,7 +3,7 @@
  * replica serves, and the operator creates no budget and no anti-affinity.
  */
 
-import { section } from "./field-paths.js";
+import { section } from "./field-paths.ts";
 import {
   COUNT,
   claimFrom,
@@ -15,8 +15,8 @@ import {
   placementIn,
   service,
   statefulSet,
-} from "./manifest.js";
-import type { CustomResource, Operator } from "./operator.js";
+} from "./manifest.ts";
+import type { CustomResource, Operator } from "./operator.ts";
 
 const GROUP = "monitoring.coreos.com";
 const RELOADER = {

@@ -12,8 +12,8 @@ import {
   statefulSet,
   timerVariables,
   ZONE,
-} from "./manifest.js";
-import type { Operator } from "./operator.js";
+} from "./manifest.ts";
+import type { Operator } from "./operator.ts";
 
 const DEFAULT_RESOURCES = { requests: { cpu: "1", memory: "2Gi" }, limits: { cpu: "2", memory: "2Gi" } };
 const NO_DEFAULT_SPREAD = "rabbitmq.com/disable-default-topology-spread-constraints";

@@ -1,7 +1,7 @@
 /** Spotahome's Redis operator. Source: operator/redisfailover/service and api/redisfailover/v1/defaults.go. */
 
-import type { Field } from "../field.js";
-import { section } from "./field-paths.js";
+import type { Field } from "../field.ts";
+import { section } from "./field-paths.ts";
 import {
   antiAffinity,
   budget,
@@ -15,8 +15,8 @@ import {
   service,
   statefulSet,
   type WorkloadParts,
-} from "./manifest.js";
-import type { Operator } from "./operator.js";
+} from "./manifest.ts";
+import type { Operator } from "./operator.ts";
 
 export const REDIS_FAILOVER: Operator = {
   group: "databases.spotahome.com",

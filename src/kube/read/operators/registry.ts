@@ -1,21 +1,21 @@
 /** The operators whose custom resources are converted to built-in objects. */
-import { ARGO_ROLLOUT } from "./argo-rollouts.js";
-import { CLOUDNATIVEPG_CLUSTER, CLOUDNATIVEPG_POOLER } from "./cloudnativepg.js";
-import { COCKROACHDB_CLUSTER } from "./cockroachdb.js";
-import { ECK_ELASTICSEARCH, ECK_KIBANA } from "./elastic.js";
-import { KEDA_SCALED_OBJECT } from "./keda.js";
-import { MINIO_TENANT } from "./minio.js";
-import { MONGODB_COMMUNITY } from "./mongodb.js";
-import { OPENSEARCH_CLUSTERS } from "./opensearch.js";
-import type { Operator } from "./operator.js";
-import { CRUNCHY_POSTGRES_CLUSTER, ZALANDO_POSTGRESQL } from "./patroni.js";
-import { PERCONA_MONGODB } from "./percona-mongodb.js";
-import { JOB_SET, LEADER_WORKER_SET } from "./pod-groups.js";
-import { ALERTMANAGER, PROMETHEUS } from "./prometheus.js";
-import { RABBITMQ_CLUSTER } from "./rabbitmq.js";
-import { REDIS_FAILOVER } from "./redis.js";
-import { STRIMZI_KAFKA } from "./strimzi.js";
-import { ZOOKEEPER_CLUSTER } from "./zookeeper.js";
+import { ARGO_ROLLOUT } from "./argo-rollouts.ts";
+import { CLOUDNATIVEPG_CLUSTER, CLOUDNATIVEPG_POOLER } from "./cloudnativepg.ts";
+import { COCKROACHDB_CLUSTER } from "./cockroachdb.ts";
+import { ECK_ELASTICSEARCH, ECK_KIBANA } from "./elastic.ts";
+import { KEDA_SCALED_OBJECT } from "./keda.ts";
+import { MINIO_TENANT } from "./minio.ts";
+import { MONGODB_COMMUNITY } from "./mongodb.ts";
+import { OPENSEARCH_CLUSTERS } from "./opensearch.ts";
+import type { Operator } from "./operator.ts";
+import { CRUNCHY_POSTGRES_CLUSTER, ZALANDO_POSTGRESQL } from "./patroni.ts";
+import { PERCONA_MONGODB } from "./percona-mongodb.ts";
+import { JOB_SET, LEADER_WORKER_SET } from "./pod-groups.ts";
+import { ALERTMANAGER, PROMETHEUS } from "./prometheus.ts";
+import { RABBITMQ_CLUSTER } from "./rabbitmq.ts";
+import { REDIS_FAILOVER } from "./redis.ts";
+import { STRIMZI_KAFKA } from "./strimzi.ts";
+import { ZOOKEEPER_CLUSTER } from "./zookeeper.ts";
 
 /** Resources are expanded in this order. KEDA comes last, because it scales the workloads of the others. */
 export const OPERATORS: readonly Operator[] = [

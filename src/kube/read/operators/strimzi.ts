@@ -2,8 +2,8 @@
  * Strimzi's Kafka, with KafkaNodePools or, in older files, with ZooKeeper. Source: KafkaCluster.java and
  * PodDisruptionBudgetUtils.java of the cluster operator. Since 0.49, it adds no anti-affinity for `rack`.
  */
-import { isZoneLabel } from "../../api/provisioners.js";
-import type { Field } from "../field.js";
+import { isZoneLabel } from "../../api/provisioners.ts";
+import type { Field } from "../field.ts";
 import {
   antiAffinity,
   budget,
@@ -18,8 +18,8 @@ import {
   placementIn,
   service,
   statefulSet,
-} from "./manifest.js";
-import type { CustomResource, ExpansionContext, Operator } from "./operator.js";
+} from "./manifest.ts";
+import type { CustomResource, ExpansionContext, Operator } from "./operator.ts";
 
 const IMAGE = "quay.io/strimzi/kafka";
 

@@ -1,6 +1,6 @@
 /** Pravega's ZooKeeper operator. Source: api/v1beta1/zookeepercluster_types.go. */
 
-import { placementAt } from "./field-paths.js";
+import { placementAt } from "./field-paths.ts";
 import {
   antiAffinity,
   budget,
@@ -12,8 +12,8 @@ import {
   placementIn,
   service,
   statefulSet,
-} from "./manifest.js";
-import type { Operator } from "./operator.js";
+} from "./manifest.ts";
+import type { Operator } from "./operator.ts";
 
 export const ZOOKEEPER_CLUSTER: Operator = {
   group: "zookeeper.pravega.io",

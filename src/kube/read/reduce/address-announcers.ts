@@ -1,8 +1,8 @@
 /** What a reduced copy keeps of MetalLB and kube-vip, so that it announces each address from the same nodes. */
-import { isMapping, mappingAt } from "../../../base/units/plain-data.js";
-import { isKubeVipImage, KUBE_VIP_FLAGS } from "../../api/kube-vip.js";
-import { groupOf } from "../api-groups.js";
-import { flagValue } from "../command-flags.js";
+import { isMapping, mappingAt } from "../../../base/units/plain-data.ts";
+import { isKubeVipImage, KUBE_VIP_FLAGS } from "../../api/kube-vip.ts";
+import { groupOf } from "../api-groups.ts";
+import { flagValue } from "../command-flags.ts";
 
 type Mapping = Readonly<Record<string, unknown>>;
 

@@ -1,7 +1,7 @@
 /** The annotations that the simulation reads, and the part of each value that it needs. */
-import { isMapping } from "../../../base/units/plain-data.js";
-import { ISTIO_PROXY_CONFIG } from "../../api/meshes.js";
-import { istioProxyConfig } from "../proxy-config.js";
+import { isMapping } from "../../../base/units/plain-data.ts";
+import { ISTIO_PROXY_CONFIG } from "../../api/meshes.ts";
+import { istioProxyConfig } from "../proxy-config.ts";
 
 /** Stands for text of which the simulation needs only to know that it is there. */
 export const PLACEHOLDER = "removed";

@@ -4,7 +4,7 @@
  * A name allows its field at any depth, but only below fields that are allowed too: `name` does not reach into `env`.
  * test/kube/reduce.slow.test.ts fails if a reader asks for a field that is missing here.
  */
-import { OPERATORS } from "../operators/registry.js";
+import { OPERATORS } from "../operators/registry.ts";
 
 const names = (...lines: string[]): ReadonlySet<string> => new Set(lines.join(" ").split(" "));
 

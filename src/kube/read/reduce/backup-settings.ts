@@ -4,9 +4,9 @@
  * These settings stand beside the addresses and credentials of object stores, and have common names such as `host` and
  * `parameters`. They are therefore listed by their whole paths instead of their names.
  */
-import { isMapping } from "../../../base/units/plain-data.js";
-import { groupOf } from "../api-groups.js";
-import type { Mapping } from "../operators/manifest.js";
+import { isMapping } from "../../../base/units/plain-data.ts";
+import { groupOf } from "../api-groups.ts";
+import type { Mapping } from "../operators/manifest.ts";
 
 /** The paths below `spec`, for each group and kind. A path passes through lists. Of a mapping at its end, only the presence is kept. */
 const PATHS: Readonly<Record<string, readonly string[]>> = {

@@ -1,7 +1,7 @@
 /** The objects in a model keep their annotations and some commands, because a user's policy may read them. */
-import { isMapping, valueAt } from "../../../base/units/plain-data.js";
-import { ANNOTATION_NAMED_SERVICES } from "../../api/well-known.js";
-import { reducedManifest } from "./reduce.js";
+import { isMapping, valueAt } from "../../../base/units/plain-data.ts";
+import { ANNOTATION_NAMED_SERVICES } from "../../api/well-known.ts";
+import { reducedManifest } from "./reduce.ts";
 
 /** Returns data that contains a model without that text, so that it can be stored. Unchanged parts are shared. */
 export function reducedModel(data: unknown): unknown {

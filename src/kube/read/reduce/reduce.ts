@@ -6,18 +6,18 @@
  * The reduced manifest is valid and is simulated like the original, but it would not work in a cluster.
  */
 
-import { isDeepEqual, isMapping } from "../../../base/units/plain-data.js";
-import { withoutUserInfo } from "../../api/containers.js";
-import { preStopSeconds } from "../../api/pods.js";
-import { groupOf } from "../api-groups.js";
-import { autoscalerFlags, isClusterAutoscalerImage } from "../autoscaler-flags.js";
-import { managedEndpointOf } from "../managed-endpoints.js";
-import { patched } from "../operators/manifest.js";
-import { OPERATORS } from "../operators/registry.js";
-import { withRenewedStamp } from "../template-stamp.js";
-import { writeYaml } from "../yaml.js";
-import { announcerSettings } from "./address-announcers.js";
-import { PLACEHOLDER, reducedAnnotation } from "./allowed-annotations.js";
+import { isDeepEqual, isMapping } from "../../../base/units/plain-data.ts";
+import { withoutUserInfo } from "../../api/containers.ts";
+import { preStopSeconds } from "../../api/pods.ts";
+import { groupOf } from "../api-groups.ts";
+import { autoscalerFlags, isClusterAutoscalerImage } from "../autoscaler-flags.ts";
+import { managedEndpointOf } from "../managed-endpoints.ts";
+import { patched } from "../operators/manifest.ts";
+import { OPERATORS } from "../operators/registry.ts";
+import { withRenewedStamp } from "../template-stamp.ts";
+import { writeYaml } from "../yaml.ts";
+import { announcerSettings } from "./address-announcers.ts";
+import { PLACEHOLDER, reducedAnnotation } from "./allowed-annotations.ts";
 import {
   CLOSED_FIELDS,
   DEVICE_MAPS,
@@ -27,9 +27,9 @@ import {
   OPERATOR_FIELDS,
   OPERATOR_TEXT_FIELDS,
   PLACEHOLDER_FIELDS,
-} from "./allowed-fields.js";
-import { backupSettings } from "./backup-settings.js";
-import { resolverSettings } from "./resolver-settings.js";
+} from "./allowed-fields.ts";
+import { backupSettings } from "./backup-settings.ts";
+import { resolverSettings } from "./resolver-settings.ts";
 
 /** The first line of every file with reduced manifests. */
 export const REDUCED_NOTICE = "Do not deploy: these objects have only the fields that Seatrial simulates.";

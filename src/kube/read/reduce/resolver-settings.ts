@@ -1,5 +1,5 @@
 /** Keeps what decides whether a pod finds Services by name. */
-import { isMapping } from "../../../base/units/plain-data.js";
+import { isMapping } from "../../../base/units/plain-data.ts";
 
 type Mapping = Readonly<Record<string, unknown>>;
 

@@ -2,13 +2,13 @@
  * Applies the rule of reduce.ts to the text of a file, for outputs that keep its lines, such as a patch. A comment is never
  * read, and neither is a value that the reduced copy of its object lacks. No such text is judged by what it looks like.
  */
-import { isMapping, valueAt } from "../../../base/units/plain-data.js";
-import type { Mapping } from "../operators/manifest.js";
-import { Problems } from "../problems.js";
-import type { YamlPath } from "../yaml-document.js";
-import { splitDocuments } from "../yaml-parts.js";
-import { readManifestYaml } from "../yaml-reader.js";
-import { scalarSpans } from "../yaml-spans.js";
+import { isMapping, valueAt } from "../../../base/units/plain-data.ts";
+import type { Mapping } from "../operators/manifest.ts";
+import { Problems } from "../problems.ts";
+import type { YamlPath } from "../yaml-document.ts";
+import { splitDocuments } from "../yaml-parts.ts";
+import { readManifestYaml } from "../yaml-reader.ts";
+import { scalarSpans } from "../yaml-spans.ts";
 
 /** The offsets are those in the whole file. */
 export interface TextSpan {

@@ -4,13 +4,13 @@
  * time, and the pods of an absent controller would never be replaced.
  */
 
-import { counted } from "../../../base/text-table.js";
-import type { KubernetesObject } from "../../api/objects.js";
-import type { Pod } from "../../api/pods.js";
-import { ANNOTATION_SNAPSHOT_TEMPLATE, TEMPLATE_EDITED } from "../../api/well-known.js";
-import { controllerOf, missingControllers } from "./controllers.js";
-import { missingVolumes } from "./volumes.js";
-import { withoutPodsOf } from "./workloads.js";
+import { counted } from "../../../base/text-table.ts";
+import type { KubernetesObject } from "../../api/objects.ts";
+import type { Pod } from "../../api/pods.ts";
+import { ANNOTATION_SNAPSHOT_TEMPLATE, TEMPLATE_EDITED } from "../../api/well-known.ts";
+import { controllerOf, missingControllers } from "./controllers.ts";
+import { missingVolumes } from "./volumes.ts";
+import { withoutPodsOf } from "./workloads.ts";
 
 export interface CompletedSnapshot {
   readonly objects: readonly KubernetesObject[];

@@ -5,17 +5,17 @@
  * controller of a custom resource becomes a ReplicaSet if its pods have random names, and otherwise a
  * StatefulSet that creates each pod again under its own name and with its own volumes.
  */
-import { present } from "../../../base/assert.js";
-import { counted } from "../../../base/text-table.js";
-import { type Labels, newMetadata, type ObjectMeta, type OwnerReference } from "../../api/metadata.js";
-import type { KubernetesObject } from "../../api/objects.js";
-import { isTerminal, type Pod, type PodTemplate } from "../../api/pods.js";
-import { compileLabelSelector } from "../../api/selectors.js";
+import { present } from "../../../base/assert.ts";
+import { counted } from "../../../base/text-table.ts";
+import { type Labels, newMetadata, type ObjectMeta, type OwnerReference } from "../../api/metadata.ts";
+import type { KubernetesObject } from "../../api/objects.ts";
+import { isTerminal, type Pod, type PodTemplate } from "../../api/pods.ts";
+import { compileLabelSelector } from "../../api/selectors.ts";
 import {
   ANNOTATION_APPLICATION,
   ANNOTATION_REVISION,
   LABEL_POD_TEMPLATE_HASH,
-} from "../../api/well-known.js";
+} from "../../api/well-known.ts";
 import type {
   DaemonSet,
   Deployment,
@@ -23,9 +23,9 @@ import type {
   ReplicaSet,
   StatefulSet,
   WorkloadObject,
-} from "../../api/workloads.js";
-import { pinnedToNode, targetNodeOf } from "../daemon-pods.js";
-import { isWorkload, WORKLOAD_KINDS, workloadKindOf } from "../workload-kinds.js";
+} from "../../api/workloads.ts";
+import { pinnedToNode, targetNodeOf } from "../daemon-pods.ts";
+import { isWorkload, WORKLOAD_KINDS, workloadKindOf } from "../workload-kinds.ts";
 
 export interface MissingControllers {
   readonly added: readonly WorkloadObject[];

@@ -5,19 +5,19 @@
  * A pod is compared with the template of its own controller, so the pods of an old ReplicaSet add nothing that their
  * template explains. Of pods that differ, the largest request counts, and no request is lowered.
  */
-import { isDeepEqual } from "../../../base/units/plain-data.js";
-import type { Container, ResourceRequirements } from "../../api/containers.js";
-import { isProxyContainer } from "../../api/meshes.js";
-import type { ResourceList } from "../../api/metadata.js";
-import type { KubernetesObject } from "../../api/objects.js";
-import { countedSpec, isSidecar, isTerminal, type PodSpec } from "../../api/pods.js";
-import { ANNOTATION_POD_ADDITIONS, NODE_TAINT_PREFIX } from "../../api/well-known.js";
-import { Problems } from "../../read/problems.js";
-import { ADMISSION_INPUT_KINDS, admitObjects, DEFAULT_ADMISSION } from "../admission.js";
-import { isWorkload } from "../workload-kinds.js";
-import { isEdited } from "./complete.js";
-import { controllerKeyOf, keyOf, missingControllers } from "./controllers.js";
-import { topControllers } from "./workloads.js";
+import { isDeepEqual } from "../../../base/units/plain-data.ts";
+import type { Container, ResourceRequirements } from "../../api/containers.ts";
+import { isProxyContainer } from "../../api/meshes.ts";
+import type { ResourceList } from "../../api/metadata.ts";
+import type { KubernetesObject } from "../../api/objects.ts";
+import { countedSpec, isSidecar, isTerminal, type PodSpec } from "../../api/pods.ts";
+import { ANNOTATION_POD_ADDITIONS, NODE_TAINT_PREFIX } from "../../api/well-known.ts";
+import { Problems } from "../../read/problems.ts";
+import { ADMISSION_INPUT_KINDS, admitObjects, DEFAULT_ADMISSION } from "../admission.ts";
+import { isWorkload } from "../workload-kinds.ts";
+import { isEdited } from "./complete.ts";
+import { controllerKeyOf, keyOf, missingControllers } from "./controllers.ts";
+import { topControllers } from "./workloads.ts";
 
 /** What one pod has beyond its template. */
 type Additions = Pick<

@@ -4,13 +4,13 @@
  * A container that waits with an error is broken. A pod that is only slow to start or to stop is broken if it has been
  * so for long. A snapshot does not say when it was taken, so its latest timestamp stands for that time.
  */
-import type { Node } from "../../api/nodes.js";
-import type { KubernetesObject } from "../../api/objects.js";
-import { isNormalStart, NOT_READY, type PodFault, TERMINATING } from "../../api/pod-faults.js";
-import { isTerminal, type Pod } from "../../api/pods.js";
-import { ANNOTATION_JOINING, ANNOTATION_STUCK, NODE_PRESSURE_TAINTS } from "../../api/well-known.js";
-import { workloadKindOf } from "../workload-kinds.js";
-import { controllerKeyOf, controllerOf, keyOf } from "./controllers.js";
+import type { Node } from "../../api/nodes.ts";
+import type { KubernetesObject } from "../../api/objects.ts";
+import { isNormalStart, NOT_READY, type PodFault, TERMINATING } from "../../api/pod-faults.ts";
+import { isTerminal, type Pod } from "../../api/pods.ts";
+import { ANNOTATION_JOINING, ANNOTATION_STUCK, NODE_PRESSURE_TAINTS } from "../../api/well-known.ts";
+import { workloadKindOf } from "../workload-kinds.ts";
+import { controllerKeyOf, controllerOf, keyOf } from "./controllers.ts";
 
 /** The default `progressDeadlineSeconds`, after which a Deployment also gives up on a pod. */
 const START_MAX_SECONDS = 600;

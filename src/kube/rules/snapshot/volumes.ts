@@ -3,13 +3,13 @@
  * snapshot. A volume that is used on one node is assumed to be a disk in that node's zone, unless its class
  * says otherwise.
  */
-import { parseNamespacedName } from "../../../base/metrics/subject.js";
-import { counted } from "../../../base/text-table.js";
-import { newMetadata, type ObjectMeta } from "../../api/metadata.js";
-import type { Node } from "../../api/nodes.js";
-import type { KubernetesObject } from "../../api/objects.js";
-import { type PersistentVolume, type PersistentVolumeClaim, withReplicaZone } from "../../api/storage.js";
-import { LABEL_ZONE } from "../../api/well-known.js";
+import { parseNamespacedName } from "../../../base/metrics/subject.ts";
+import { counted } from "../../../base/text-table.ts";
+import { newMetadata, type ObjectMeta } from "../../api/metadata.ts";
+import type { Node } from "../../api/nodes.ts";
+import type { KubernetesObject } from "../../api/objects.ts";
+import { type PersistentVolume, type PersistentVolumeClaim, withReplicaZone } from "../../api/storage.ts";
+import { LABEL_ZONE } from "../../api/well-known.ts";
 
 export function missingVolumes(objects: readonly KubernetesObject[]): {
   readonly added: readonly KubernetesObject[];

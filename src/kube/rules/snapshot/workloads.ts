@@ -1,8 +1,8 @@
 /** Relates the pods and ReplicaSets of a snapshot to the workloads that users know them by. */
-import type { KubernetesObject } from "../../api/objects.js";
-import type { WorkloadObject } from "../../api/workloads.js";
-import { isWorkload } from "../workload-kinds.js";
-import { controllerOf, objectKey } from "./controllers.js";
+import type { KubernetesObject } from "../../api/objects.ts";
+import type { WorkloadObject } from "../../api/workloads.ts";
+import { isWorkload } from "../workload-kinds.ts";
+import { controllerOf, objectKey } from "./controllers.ts";
 
 /**
  * Returns a function that finds the topmost workload that controls an object, such as a pod's Deployment. It

@@ -4,14 +4,14 @@
  * and labels are tested together, as one `PodClass`. The result is an `AffinityPlan`, which is cached and
  * extended as pods with new labels or terms appear.
  */
-import { LABEL_HOSTNAME } from "../../../topology/topology.js";
-import type { InterPodAffinityArgs } from "../../args.js";
-import type { AffinityTerm, PodShape } from "../../framework/pod-info.js";
-import { matchesAll, selectsForIncoming } from "../../kubernetes/affinity-filter.js";
-import type { ClusterGroups } from "../cluster-groups.js";
-import type { PodClass } from "../pod-class.js";
-import { ClassSelection } from "../pod-classes.js";
-import { ShapeMap } from "../shape-map.js";
+import { LABEL_HOSTNAME } from "../../../topology/topology.ts";
+import type { InterPodAffinityArgs } from "../../args.ts";
+import type { AffinityTerm, PodShape } from "../../framework/pod-info.ts";
+import { matchesAll, selectsForIncoming } from "../../kubernetes/affinity-filter.ts";
+import type { ClusterGroups } from "../cluster-groups.ts";
+import type { PodClass } from "../pod-class.ts";
+import { ClassSelection } from "../pod-classes.ts";
+import { ShapeMap } from "../shape-map.ts";
 
 /**
  * A pod affinity or anti-affinity term together with the existing pods that trigger it. `classes` returns

@@ -2,17 +2,17 @@
  * Builds InterPodAffinity's PreFilter state without iterating over all pods in the cluster. It reads the
  * per-node pod counts that the scheduler keeps for each set of pods with the same namespace and labels.
  */
-import { present } from "../../../base/assert.js";
-import type { PodShape } from "../../framework/pod-info.js";
-import type { NodeInfo, SchedulerView } from "../../framework/view.js";
+import { present } from "../../../base/assert.ts";
+import type { PodShape } from "../../framework/pod-info.ts";
+import type { NodeInfo, SchedulerView } from "../../framework/view.ts";
 import {
   type AffinityState,
   addExistingAntiAffinity,
   emptyAffinity,
   type PairCounts,
-} from "../../kubernetes/affinity-filter.js";
-import type { TopologyDomains } from "../../kubernetes/topology-domains.js";
-import type { AffinityPlan, TermMatch } from "./affinity-plan.js";
+} from "../../kubernetes/affinity-filter.ts";
+import type { TopologyDomains } from "../../kubernetes/topology-domains.ts";
+import type { AffinityPlan, TermMatch } from "./affinity-plan.ts";
 
 /**
  * Returns the same PreFilter state as the plugin's own `countAffinity`. `plan` holds the terms that apply to

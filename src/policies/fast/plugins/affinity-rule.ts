@@ -7,29 +7,29 @@
  * is computed once for each such group of equivalent nodes. Only a term whose topology key is the hostname
  * can give two equivalent nodes different results. The nodes that such a term affects are flagged.
  */
-import { shortLived } from "../../../base/units/short-lived.js";
-import { LABEL_HOSTNAME } from "../../../topology/topology.js";
-import type { InterPodAffinityArgs } from "../../args.js";
-import type { Rejection } from "../../framework/decision.js";
-import type { PreFilterResult } from "../../framework/plugin.js";
-import type { PodInfo } from "../../framework/pod-info.js";
-import { SKIP } from "../../framework/skip.js";
+import { shortLived } from "../../../base/units/short-lived.ts";
+import { LABEL_HOSTNAME } from "../../../topology/topology.ts";
+import type { InterPodAffinityArgs } from "../../args.ts";
+import type { Rejection } from "../../framework/decision.ts";
+import type { PreFilterResult } from "../../framework/plugin.ts";
+import type { PodInfo } from "../../framework/pod-info.ts";
+import { SKIP } from "../../framework/skip.ts";
 import {
   type AffinityState,
   EXISTING_ANTI_AFFINITY,
   REQUIRED_AFFINITY,
   REQUIRED_ANTI_AFFINITY,
-} from "../../kubernetes/affinity-filter.js";
-import type { TopologyDomains } from "../../kubernetes/topology-domains.js";
-import type { ClusterGroups } from "../cluster-groups.js";
-import type { FeasibleNodes } from "../feasible-nodes.js";
-import type { GroupedRule } from "../grouped-rule.js";
-import { keepPassing } from "../keep-passing.js";
-import { NodeMarks } from "../node-marks.js";
-import type { PodClass } from "../pod-class.js";
-import { type AffinityPlan, AffinityPlans, hasRequiredTerms, type TermMatch } from "./affinity-plan.js";
-import { affinityByClasses } from "./affinity-prefilter.js";
-import { AffinityScoring } from "./affinity-scoring.js";
+} from "../../kubernetes/affinity-filter.ts";
+import type { TopologyDomains } from "../../kubernetes/topology-domains.ts";
+import type { ClusterGroups } from "../cluster-groups.ts";
+import type { FeasibleNodes } from "../feasible-nodes.ts";
+import type { GroupedRule } from "../grouped-rule.ts";
+import { keepPassing } from "../keep-passing.ts";
+import { NodeMarks } from "../node-marks.ts";
+import type { PodClass } from "../pod-class.ts";
+import { type AffinityPlan, AffinityPlans, hasRequiredTerms, type TermMatch } from "./affinity-plan.ts";
+import { affinityByClasses } from "./affinity-prefilter.ts";
+import { AffinityScoring } from "./affinity-scoring.ts";
 
 /**
  * Bit flags for a node on which a term over hostnames matches. They say which kind of term it is: the

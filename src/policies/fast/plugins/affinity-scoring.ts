@@ -3,12 +3,12 @@
  * same raw score to a whole group of equivalent nodes. Terms over hostnames then add their weights for the
  * matching pods on the node itself.
  */
-import { LABEL_HOSTNAME } from "../../../topology/topology.js";
-import { normalizedAffinity } from "../../kubernetes/affinity-score.js";
-import type { ClusterGroups } from "../cluster-groups.js";
-import type { FeasibleNodes } from "../feasible-nodes.js";
-import { NodeMarks } from "../node-marks.js";
-import type { TermMatch } from "./affinity-plan.js";
+import { LABEL_HOSTNAME } from "../../../topology/topology.ts";
+import { normalizedAffinity } from "../../kubernetes/affinity-score.ts";
+import type { ClusterGroups } from "../cluster-groups.ts";
+import type { FeasibleNodes } from "../feasible-nodes.ts";
+import { NodeMarks } from "../node-marks.ts";
+import type { TermMatch } from "./affinity-plan.ts";
 
 export class AffinityScoring {
   readonly #marks = new NodeMarks();

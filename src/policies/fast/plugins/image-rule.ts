@@ -1,9 +1,9 @@
-import type { Plugin } from "../../framework/plugin.js";
-import type { PodInfo } from "../../framework/pod-info.js";
-import type { SchedulerView } from "../../framework/view.js";
-import type { ClusterGroups } from "../cluster-groups.js";
-import type { FeasibleNodes } from "../feasible-nodes.js";
-import type { GroupedRule } from "../grouped-rule.js";
+import type { Plugin } from "../../framework/plugin.ts";
+import type { PodInfo } from "../../framework/pod-info.ts";
+import type { SchedulerView } from "../../framework/view.ts";
+import type { ClusterGroups } from "../cluster-groups.ts";
+import type { FeasibleNodes } from "../feasible-nodes.ts";
+import type { GroupedRule } from "../grouped-rule.ts";
 
 /**
  * An optimised implementation of ImageLocality. If no node has any of the pod's images, all nodes score 0, so

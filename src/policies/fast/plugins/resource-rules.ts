@@ -3,17 +3,17 @@
  * own results for each node (see node-results.ts), and share them between pods with equal requests.
  */
 
-import { assert } from "../../../base/assert.js";
-import type { CacheColumns } from "../../framework/cache.js";
-import type { Rejection } from "../../framework/decision.js";
-import { MAX_NODE_SCORE, type Plugin } from "../../framework/plugin.js";
-import type { PodInfo } from "../../framework/pod-info.js";
-import { type FitState, MAX_CACHEABLE_RESOURCES } from "../../kubernetes/fit-state.js";
-import type { ClusterGroups } from "../cluster-groups.js";
-import type { FeasibleNodes } from "../feasible-nodes.js";
-import type { GroupedRule } from "../grouped-rule.js";
-import { ResultTable } from "../node-results.js";
-import { ShapeMap } from "../shape-map.js";
+import { assert } from "../../../base/assert.ts";
+import type { CacheColumns } from "../../framework/cache.ts";
+import type { Rejection } from "../../framework/decision.ts";
+import { MAX_NODE_SCORE, type Plugin } from "../../framework/plugin.ts";
+import type { PodInfo } from "../../framework/pod-info.ts";
+import { type FitState, MAX_CACHEABLE_RESOURCES } from "../../kubernetes/fit-state.ts";
+import type { ClusterGroups } from "../cluster-groups.ts";
+import type { FeasibleNodes } from "../feasible-nodes.ts";
+import type { GroupedRule } from "../grouped-rule.ts";
+import { ResultTable } from "../node-results.ts";
+import { ShapeMap } from "../shape-map.ts";
 
 /** A PreFilter or PreScore state, with the results for all pods that have an equal state. */
 interface StateResults<S> {

@@ -2,10 +2,10 @@
  * Evaluates a DoNotSchedule constraint over hostnames in one attempt: it finds the nodes that already have
  * too many matching pods.
  */
-import type { ClusterGroups } from "../cluster-groups.js";
-import { HostPods } from "../host-pods.js";
-import type { PodClass } from "../pod-class.js";
-import type { GroupedConstraint } from "./spread-plan.js";
+import type { ClusterGroups } from "../cluster-groups.ts";
+import { HostPods } from "../host-pods.ts";
+import type { PodClass } from "../pod-class.ts";
+import type { GroupedConstraint } from "./spread-plan.ts";
 
 export class CrowdedHosts {
   /**

@@ -4,21 +4,21 @@
  * `SpreadPlan`, which is cached for all pods with the same spec.
  */
 
-import { orEmpty } from "../../../base/units/lists.js";
-import { neededLabels } from "../../../kube/api/selectors.js";
-import type { PodShape } from "../../framework/pod-info.js";
-import type { NodeInfo } from "../../framework/view.js";
+import { orEmpty } from "../../../base/units/lists.ts";
+import { neededLabels } from "../../../kube/api/selectors.ts";
+import type { PodShape } from "../../framework/pod-info.ts";
+import type { NodeInfo } from "../../framework/view.ts";
 import {
   type ConstraintCache,
   type CountedConstraint,
   hasAllLabels,
   includesNode,
   type ShapeConstraints,
-} from "../../kubernetes/spread-constraints.js";
-import type { ClusterGroups } from "../cluster-groups.js";
-import type { PodClass } from "../pod-class.js";
-import { ClassSelection, type PodClasses } from "../pod-classes.js";
-import { ShapeMap } from "../shape-map.js";
+} from "../../kubernetes/spread-constraints.ts";
+import type { ClusterGroups } from "../cluster-groups.ts";
+import type { PodClass } from "../pod-class.ts";
+import { ClassSelection, type PodClasses } from "../pod-classes.ts";
+import { ShapeMap } from "../shape-map.ts";
 
 /** A topology spread constraint without its label selector. */
 export type SpreadRule = Omit<CountedConstraint, "matches" | "countsNothing" | "domains">;

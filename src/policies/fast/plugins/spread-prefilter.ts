@@ -3,12 +3,12 @@
  * per-node pod counts that the scheduler keeps for each set of pods with the same namespace and labels.
  */
 
-import type { PodShape } from "../../framework/pod-info.js";
-import type { NodeInfo } from "../../framework/view.js";
-import { type CountedConstraint, hasAllKeys, includesNode } from "../../kubernetes/spread-constraints.js";
-import { DomainCounts, type SpreadState, UNREGISTERED } from "../../kubernetes/spread-filter.js";
-import type { ClusterGroups } from "../cluster-groups.js";
-import type { GroupedConstraint, SpreadPlan } from "./spread-plan.js";
+import type { PodShape } from "../../framework/pod-info.ts";
+import type { NodeInfo } from "../../framework/view.ts";
+import { type CountedConstraint, hasAllKeys, includesNode } from "../../kubernetes/spread-constraints.ts";
+import { DomainCounts, type SpreadState, UNREGISTERED } from "../../kubernetes/spread-filter.ts";
+import type { ClusterGroups } from "../cluster-groups.ts";
+import type { GroupedConstraint, SpreadPlan } from "./spread-plan.ts";
 
 export class SpreadPreFilter {
   /**

@@ -1,7 +1,7 @@
-import type { ClusterGroups } from "../cluster-groups.js";
-import type { FeasibleNodes } from "../feasible-nodes.js";
-import { HostPods } from "../host-pods.js";
-import type { SpreadPlan } from "./spread-plan.js";
+import type { ClusterGroups } from "../cluster-groups.ts";
+import type { FeasibleNodes } from "../feasible-nodes.ts";
+import { HostPods } from "../host-pods.ts";
+import type { SpreadPlan } from "./spread-plan.ts";
 
 /**
  * Computes PodTopologySpread's raw scores in one attempt. A node's score depends only on its group of

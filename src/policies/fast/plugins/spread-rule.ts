@@ -7,27 +7,27 @@
  * A constraint over hostnames is handled by {@link CrowdedHosts}, and scoring by {@link SpreadScoring}.
  */
 
-import type { Rejection } from "../../framework/decision.js";
-import type { PreFilterResult } from "../../framework/plugin.js";
-import type { PodInfo } from "../../framework/pod-info.js";
-import { SKIP } from "../../framework/skip.js";
-import type { ConstraintCache } from "../../kubernetes/spread-constraints.js";
+import type { Rejection } from "../../framework/decision.ts";
+import type { PreFilterResult } from "../../framework/plugin.ts";
+import type { PodInfo } from "../../framework/pod-info.ts";
+import { SKIP } from "../../framework/skip.ts";
+import type { ConstraintCache } from "../../kubernetes/spread-constraints.ts";
 import {
   MISSING_KEY,
   SKEW_TOO_LARGE,
   type SpreadState,
   UNREGISTERED,
-} from "../../kubernetes/spread-filter.js";
-import type { ClusterGroups } from "../cluster-groups.js";
-import type { FeasibleNodes } from "../feasible-nodes.js";
-import type { GroupedRule } from "../grouped-rule.js";
-import { keepPassing } from "../keep-passing.js";
-import type { GroupDomains } from "../node-groups.js";
-import type { PodClass } from "../pod-class.js";
-import { CrowdedHosts } from "./spread-hosts.js";
-import { type SpreadPlan, SpreadPlans } from "./spread-plan.js";
-import { SpreadPreFilter } from "./spread-prefilter.js";
-import { SpreadScoring } from "./spread-scoring.js";
+} from "../../kubernetes/spread-filter.ts";
+import type { ClusterGroups } from "../cluster-groups.ts";
+import type { FeasibleNodes } from "../feasible-nodes.ts";
+import type { GroupedRule } from "../grouped-rule.ts";
+import { keepPassing } from "../keep-passing.ts";
+import type { GroupDomains } from "../node-groups.ts";
+import type { PodClass } from "../pod-class.ts";
+import { CrowdedHosts } from "./spread-hosts.ts";
+import { type SpreadPlan, SpreadPlans } from "./spread-plan.ts";
+import { SpreadPreFilter } from "./spread-prefilter.ts";
+import { SpreadScoring } from "./spread-scoring.ts";
 
 export class GroupedSpreadRule implements GroupedRule {
   readonly #tasks: ConstraintCache;

@@ -3,11 +3,11 @@
  * the node's group of equivalent nodes and on the number of matching pods on the node itself. Most nodes have
  * no matching pod, so their score is computed once per group.
  */
-import { MAX_NODE_SCORE } from "../../framework/plugin.js";
-import type { ClusterGroups } from "../cluster-groups.js";
-import type { FeasibleNodes } from "../feasible-nodes.js";
-import type { SpreadPlan } from "./spread-plan.js";
-import { RawSpreadScores } from "./spread-raw-scores.js";
+import { MAX_NODE_SCORE } from "../../framework/plugin.ts";
+import type { ClusterGroups } from "../cluster-groups.ts";
+import type { FeasibleNodes } from "../feasible-nodes.ts";
+import type { SpreadPlan } from "./spread-plan.ts";
+import { RawSpreadScores } from "./spread-raw-scores.ts";
 
 export class SpreadScoring {
   readonly #raw = new RawSpreadScores();

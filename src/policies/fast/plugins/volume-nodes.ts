@@ -2,10 +2,10 @@
  * Tracks which nodes have changed for VolumeBinding, and indexes them by label, so that a change to a local
  * volume invalidates the cached results of its node only. It is created when the first pod with claims needs it.
  */
-import { labelOf } from "../../../kube/api/selectors.js";
-import type { CacheObserver, SchedulerCache } from "../../framework/cache.js";
-import type { NodeInfo } from "../../framework/view.js";
-import type { Pin } from "../volume-pins.js";
+import { labelOf } from "../../../kube/api/selectors.ts";
+import type { CacheObserver, SchedulerCache } from "../../framework/cache.ts";
+import type { NodeInfo } from "../../framework/view.ts";
+import type { Pin } from "../volume-pins.ts";
 
 export class VolumeNodes implements CacheObserver {
   /**

@@ -1,12 +1,12 @@
-import type { Rejection } from "../../framework/decision.js";
-import type { Plugin } from "../../framework/plugin.js";
-import type { PodInfo } from "../../framework/pod-info.js";
-import type { VolumesView } from "../../framework/volumes.js";
-import type { PodClaims } from "../../kubernetes/volume-claims.js";
-import type { ClusterGroups } from "../cluster-groups.js";
-import type { GroupedRule } from "../grouped-rule.js";
-import { VolumeNodes } from "./volume-nodes.js";
-import { type NodeFilter, VolumeVerdictCache } from "./volume-verdict-cache.js";
+import type { Rejection } from "../../framework/decision.ts";
+import type { Plugin } from "../../framework/plugin.ts";
+import type { PodInfo } from "../../framework/pod-info.ts";
+import type { VolumesView } from "../../framework/volumes.ts";
+import type { PodClaims } from "../../kubernetes/volume-claims.ts";
+import type { ClusterGroups } from "../cluster-groups.ts";
+import type { GroupedRule } from "../grouped-rule.ts";
+import { VolumeNodes } from "./volume-nodes.ts";
+import { type NodeFilter, VolumeVerdictCache } from "./volume-verdict-cache.ts";
 
 /**
  * An optimised implementation of VolumeBinding. It has no volume logic of its own, and calls the plugin's

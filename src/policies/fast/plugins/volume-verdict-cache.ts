@@ -3,10 +3,10 @@
  * change between two such pods, so most results can be reused.
  */
 
-import type { Rejection } from "../../framework/decision.js";
-import type { VolumesView } from "../../framework/volumes.js";
-import { classOf, type PodClaims, SELECTED_NODE } from "../../kubernetes/volume-claims.js";
-import type { VolumeNodes } from "./volume-nodes.js";
+import type { Rejection } from "../../framework/decision.ts";
+import type { VolumesView } from "../../framework/volumes.ts";
+import { classOf, type PodClaims, SELECTED_NODE } from "../../kubernetes/volume-claims.ts";
+import type { VolumeNodes } from "./volume-nodes.ts";
 
 /** Returns a filter's result for one node. */
 export type NodeFilter = (node: number) => Rejection | undefined;

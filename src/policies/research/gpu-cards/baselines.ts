@@ -2,10 +2,10 @@
  * The baseline policies from the paper on fragmentation gradient descent (FGD; Weng et al., USENIX ATC'23).
  * They are implemented as published, including their choice of GPU card.
  */
-import { GPU_MILLI_PER_GPU } from "../../../kube/api/well-known.js";
-import { leastFreeCards } from "../../framework/gpu-cards.js";
-import { type GpuNode, type GpuPodDemand, gpuCountKey } from "./gpu-node.js";
-import { defineGpuPolicy } from "./gpu-policy.js";
+import { GPU_MILLI_PER_GPU } from "../../../kube/api/well-known.ts";
+import { leastFreeCards } from "../../framework/gpu-cards.ts";
+import { type GpuNode, type GpuPodDemand, gpuCountKey } from "./gpu-node.ts";
+import { defineGpuPolicy } from "./gpu-policy.ts";
 
 /**
  * The CPU and GPU capacity of the largest node in the paper's trace, in thousandths. The published scores

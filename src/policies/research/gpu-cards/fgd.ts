@@ -1,8 +1,8 @@
-import { GPU_MILLI_PER_GPU } from "../../../kube/api/well-known.js";
-import { leastFreeCards } from "../../framework/gpu-cards.js";
-import { Fragmentation, type GpuFree } from "./fragmentation.js";
-import type { GpuNode, GpuPodDemand } from "./gpu-node.js";
-import { defineGpuPolicy } from "./gpu-policy.js";
+import { GPU_MILLI_PER_GPU } from "../../../kube/api/well-known.ts";
+import { leastFreeCards } from "../../framework/gpu-cards.ts";
+import { Fragmentation, type GpuFree } from "./fragmentation.ts";
+import type { GpuNode, GpuPodDemand } from "./gpu-node.ts";
+import { defineGpuPolicy } from "./gpu-policy.ts";
 
 /**
  * Fragmentation gradient descent (FGD; Weng et al., USENIX ATC'23). It selects the node and the GPU card

@@ -3,7 +3,7 @@
  * ATC'23). It is the part of a node's free GPU capacity that the workload's common kinds of pod ("typical
  * pods") could not use, with each kind weighted by its frequency.
  */
-import type { GpuNode, GpuPodDemand } from "./gpu-node.js";
+import type { GpuNode, GpuPodDemand } from "./gpu-node.ts";
 
 /**
  * A kind of pod that is common in the workload, defined by its CPU request, GPU request and allowed GPU

@@ -1,9 +1,9 @@
 /** A node and a pod's demand as the published GPU policies see them. */
-import { GPU_MILLI_PER_GPU, GPU_MODEL_LABEL } from "../../../kube/api/well-known.js";
-import type { GpuDemand } from "../../framework/gpu-cards.js";
-import type { PodInfo, PodShape } from "../../framework/pod-info.js";
-import { CPU } from "../../framework/resource-ids.js";
-import type { NodeInfo, SchedulerView } from "../../framework/view.js";
+import { GPU_MILLI_PER_GPU, GPU_MODEL_LABEL } from "../../../kube/api/well-known.ts";
+import type { GpuDemand } from "../../framework/gpu-cards.ts";
+import type { PodInfo, PodShape } from "../../framework/pod-info.ts";
+import { CPU } from "../../framework/resource-ids.ts";
+import type { NodeInfo, SchedulerView } from "../../framework/view.ts";
 
 export interface GpuPodDemand extends GpuDemand {
   readonly cpuMilli: number;

@@ -4,15 +4,15 @@
  * per run unless `nodeRanks` is given.
  */
 
-import type { CounterBasedStream } from "../../../engine/random.js";
-import { ShapeMap } from "../../fast/shape-map.js";
-import { keepOnlyBest } from "../../framework/normalize.js";
-import type { PluginFactory } from "../../framework/plugin.js";
-import type { PodInfo, PodShape } from "../../framework/pod-info.js";
-import { podNumber } from "../../framework/pod-number.js";
-import type { SchedulerView } from "../../framework/view.js";
-import type { TypicalPod } from "./fragmentation.js";
-import { demandOf, type GpuNode, type GpuPodDemand, gpuNodeOf } from "./gpu-node.js";
+import type { CounterBasedStream } from "../../../engine/random.ts";
+import { ShapeMap } from "../../fast/shape-map.ts";
+import { keepOnlyBest } from "../../framework/normalize.ts";
+import type { PluginFactory } from "../../framework/plugin.ts";
+import type { PodInfo, PodShape } from "../../framework/pod-info.ts";
+import { podNumber } from "../../framework/pod-number.ts";
+import type { SchedulerView } from "../../framework/view.ts";
+import type { TypicalPod } from "./fragmentation.ts";
+import { demandOf, type GpuNode, type GpuPodDemand, gpuNodeOf } from "./gpu-node.ts";
 
 export interface GpuPolicyArgs {
   /** Replaces the typical pods of the workload. Only Fgd uses them. */

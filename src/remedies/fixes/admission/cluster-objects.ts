@@ -2,15 +2,15 @@
  * Finds the objects of the cluster in which a workload has failed. A standby often has manifests of its own, and admission
  * is where it differs from the main cluster. Those that the scenario lists inline are edited there.
  */
-import { parseSubject } from "../../../base/metrics/subject.js";
-import { valueAt } from "../../../base/units/plain-data.js";
-import type { Mapping } from "../../../kube/read/operators/manifest.js";
-import type { YamlPath } from "../../../kube/read/yaml-document.js";
-import { hasOwnObjects } from "../../../scenario/compile/cluster-specs.js";
-import type { Edit } from "../../manifests/edits.js";
-import { itemsAt, type Obstacle, setMembers } from "../../workloads/remedy.js";
-import type { Situation } from "../fix.js";
-import { OWN_MANIFESTS } from "../workloads.js";
+import { parseSubject } from "../../../base/metrics/subject.ts";
+import { valueAt } from "../../../base/units/plain-data.ts";
+import type { Mapping } from "../../../kube/read/operators/manifest.ts";
+import type { YamlPath } from "../../../kube/read/yaml-document.ts";
+import { hasOwnObjects } from "../../../scenario/compile/cluster-specs.ts";
+import type { Edit } from "../../manifests/edits.ts";
+import { itemsAt, type Obstacle, setMembers } from "../../workloads/remedy.ts";
+import type { Situation } from "../fix.ts";
+import { OWN_MANIFESTS } from "../workloads.ts";
 
 interface EditableObject {
   readonly manifest: Mapping;

@@ -1,9 +1,9 @@
 /** Adds the ConfigMaps, Secrets and ServiceAccounts that only the main cluster has. Their contents are for people to provide. */
-import { isDeepEqual } from "../../../base/units/plain-data.js";
-import { listText } from "../../../base/words.js";
-import { compile } from "../../../scenario/compile/compile.js";
-import { itemsAt } from "../../workloads/remedy.js";
-import { fixOf } from "../fix.js";
+import { isDeepEqual } from "../../../base/units/plain-data.ts";
+import { listText } from "../../../base/words.ts";
+import { compile } from "../../../scenario/compile/compile.ts";
+import { itemsAt } from "../../workloads/remedy.ts";
+import { fixOf } from "../fix.ts";
 
 /** An object of these kinds is valid without any content. */
 const CORE_KINDS = ["ConfigMap", "Secret", "ServiceAccount"];

@@ -1,16 +1,16 @@
 /** Fixes for pods that the API server rejects because of their own fields. */
-import { parseSubject } from "../../../base/metrics/subject.js";
-import { valueAt, withValue } from "../../../base/units/plain-data.js";
-import { nameText } from "../../../base/words.js";
-import { podSecurityOf } from "../../../kube/read/kinds/pod-security.js";
-import { TEMPLATE } from "../../../kube/read/operators/field-paths.js";
-import type { Mapping } from "../../../kube/read/operators/manifest.js";
-import type { YamlPath } from "../../../kube/read/yaml-document.js";
-import { questionFor } from "../../safety.js";
-import { itemsAt } from "../../workloads/remedy.js";
-import { fixOf, type Proposal, type Situation } from "../fix.js";
-import { updateSteps } from "../manual-steps.js";
-import { editableObject } from "./cluster-objects.js";
+import { parseSubject } from "../../../base/metrics/subject.ts";
+import { valueAt, withValue } from "../../../base/units/plain-data.ts";
+import { nameText } from "../../../base/words.ts";
+import { podSecurityOf } from "../../../kube/read/kinds/pod-security.ts";
+import { TEMPLATE } from "../../../kube/read/operators/field-paths.ts";
+import type { Mapping } from "../../../kube/read/operators/manifest.ts";
+import type { YamlPath } from "../../../kube/read/yaml-document.ts";
+import { questionFor } from "../../safety.ts";
+import { itemsAt } from "../../workloads/remedy.ts";
+import { fixOf, type Proposal, type Situation } from "../fix.ts";
+import { updateSteps } from "../manual-steps.ts";
+import { editableObject } from "./cluster-objects.ts";
 
 const ENFORCE = "pod-security.kubernetes.io/enforce";
 

@@ -1,14 +1,14 @@
 /** Raises the limits of a ResourceQuota that the workloads of its namespace exceed. */
-import { parseSubject } from "../../../base/metrics/subject.js";
-import { valueAt } from "../../../base/units/plain-data.js";
-import { formatQuantity, parseQuantity, type Quantity } from "../../../base/units/quantity.js";
-import { nameText } from "../../../base/words.js";
-import { clustersOf } from "../../../cluster/model/clusters.js";
-import type { KubernetesObject } from "../../../kube/api/objects.js";
-import { podUsage } from "../../../kube/rules/quotas.js";
-import { isWorkload, scaleTargetOf, subjectOf, workloadSize } from "../../../kube/rules/workload-kinds.js";
-import { fixOf, type Proposal } from "../fix.js";
-import { editableObject } from "./cluster-objects.js";
+import { parseSubject } from "../../../base/metrics/subject.ts";
+import { valueAt } from "../../../base/units/plain-data.ts";
+import { formatQuantity, parseQuantity, type Quantity } from "../../../base/units/quantity.ts";
+import { nameText } from "../../../base/words.ts";
+import { clustersOf } from "../../../cluster/model/clusters.ts";
+import type { KubernetesObject } from "../../../kube/api/objects.ts";
+import { podUsage } from "../../../kube/rules/quotas.ts";
+import { isWorkload, scaleTargetOf, subjectOf, workloadSize } from "../../../kube/rules/workload-kinds.ts";
+import { fixOf, type Proposal } from "../fix.ts";
+import { editableObject } from "./cluster-objects.ts";
 
 /** A rollout adds a quarter of the pods by default. Pods on a lost node count for a while, beside their replacements. */
 export const HIGHER_QUOTA = fixOf(quotaFor(1.25), quotaFor(2));

@@ -1,11 +1,11 @@
 /** Fixes for an admission webhook that rejects the pods of other workloads while it is down. */
-import { calledWebhooks } from "../../../kube/rules/pod-webhooks.js";
-import { manifestKey } from "../../manifests/edits.js";
-import { questionFor } from "../../safety.js";
-import { candidatesOf } from "../../workloads/candidates.js";
-import { itemsAt, setMembers } from "../../workloads/remedy.js";
-import { type Fix, fixOf, type Proposal, type Situation } from "../fix.js";
-import { OWN_MANIFESTS, ofManifests } from "../workloads.js";
+import { calledWebhooks } from "../../../kube/rules/pod-webhooks.ts";
+import { manifestKey } from "../../manifests/edits.ts";
+import { questionFor } from "../../safety.ts";
+import { candidatesOf } from "../../workloads/candidates.ts";
+import { itemsAt, setMembers } from "../../workloads/remedy.ts";
+import { type Fix, fixOf, type Proposal, type Situation } from "../fix.ts";
+import { OWN_MANIFESTS, ofManifests } from "../workloads.ts";
 
 export const WEBHOOK_REPLICAS: Fix = {
   alternatives: ofManifests(...candidatesOf("replicas", "spread")).alternatives.map(([first, ...others]) => [

@@ -1,7 +1,7 @@
 /** Widens the links of a copy that keeps falling behind. That is work by hand, because someone must order them. */
-import { isMapping, valueAt } from "../../../base/units/plain-data.js";
-import type { YamlPath } from "../../../kube/read/yaml-document.js";
-import { fixOf, type Proposal } from "../fix.js";
+import { isMapping, valueAt } from "../../../base/units/plain-data.ts";
+import type { YamlPath } from "../../../kube/read/yaml-document.ts";
+import { fixOf, type Proposal } from "../fix.ts";
 
 export const MORE_BANDWIDTH = fixOf(...[2, 10].map(moreBandwidth));
 

@@ -1,11 +1,11 @@
 /** Replaces a pod that no controller owns with a Deployment. That is work by hand, because an object cannot change its kind. */
-import { parseSubject } from "../../../base/metrics/subject.js";
-import { mappingAt } from "../../../base/units/plain-data.js";
-import { nameText } from "../../../base/words.js";
-import { manifestKey } from "../../manifests/edits.js";
-import { setMembers } from "../../workloads/remedy.js";
-import { fixOf } from "../fix.js";
-import { withKind } from "./other-kind.js";
+import { parseSubject } from "../../../base/metrics/subject.ts";
+import { mappingAt } from "../../../base/units/plain-data.ts";
+import { nameText } from "../../../base/words.ts";
+import { manifestKey } from "../../manifests/edits.ts";
+import { setMembers } from "../../workloads/remedy.ts";
+import { fixOf } from "../fix.ts";
+import { withKind } from "./other-kind.ts";
 
 /** It keeps one replica. Whether it may run twice is then decided as for any other Deployment. */
 export const OWNED_POD = fixOf(({ files, subject }) => {

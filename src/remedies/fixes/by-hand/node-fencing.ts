@@ -4,12 +4,12 @@
  * that (Kubernetes, "Non-graceful node shutdown handling").
  */
 
-import { durationText } from "../../../base/units/duration-text.js";
-import { formatDuration, MINUTE, SECOND } from "../../../base/units/time.js";
-import { durationUs } from "../../../scenario/scalars.js";
-import { hasClaimTemplate, whyVolumeIsExclusive } from "../../manifests/replication.js";
-import { itemsAt } from "../../workloads/remedy.js";
-import { fixOf } from "../fix.js";
+import { durationText } from "../../../base/units/duration-text.ts";
+import { formatDuration, MINUTE, SECOND } from "../../../base/units/time.ts";
+import { durationUs } from "../../../scenario/scalars.ts";
+import { hasClaimTemplate, whyVolumeIsExclusive } from "../../manifests/replication.ts";
+import { itemsAt } from "../../workloads/remedy.ts";
+import { fixOf } from "../fix.ts";
 
 const ACTOR = "fence-lost-nodes";
 /** The pods are deleted and their volumes detached by then, and the taint must not keep pods off the repaired node. */

@@ -5,13 +5,13 @@
  * the workload, or the scenario could pass because its subject has gone. For example, the objective for `deployment/shop/db`
  * becomes one for `statefulset/shop/db`. The pattern `deployment/shop/*` cannot follow, so the change is not tried.
  */
-import { namePattern } from "../../../base/name-pattern.js";
-import { isDeepEqual, isMapping, mappingAt } from "../../../base/units/plain-data.js";
-import { nameText } from "../../../base/words.js";
-import type { Edit, WrittenObject } from "../../manifests/edits.js";
-import { type Obstacle, setMembers } from "../../workloads/remedy.js";
-import type { EditedFiles } from "../files.js";
-import { renamed, renamesIn } from "../renames.js";
+import { namePattern } from "../../../base/name-pattern.ts";
+import { isDeepEqual, isMapping, mappingAt } from "../../../base/units/plain-data.ts";
+import { nameText } from "../../../base/words.ts";
+import type { Edit, WrittenObject } from "../../manifests/edits.ts";
+import { type Obstacle, setMembers } from "../../workloads/remedy.ts";
+import type { EditedFiles } from "../files.ts";
+import { renamed, renamesIn } from "../renames.ts";
 
 /** The caller must adapt the workload's `spec`. */
 export function withKind(

@@ -2,14 +2,14 @@
  * Shortens a failover or a replication lag that the scenario states. These are measured values and no settings, so each change is
  * work by hand. Its result says which value would be enough.
  */
-import { durationText } from "../../../base/units/duration-text.js";
-import { nameText } from "../../../base/words.js";
-import { mean } from "../../../engine/variates.js";
-import type { YamlPath } from "../../../kube/read/yaml-document.js";
-import { durationUs } from "../../../scenario/scalars.js";
-import { itemOf } from "../data.js";
-import { type Change, fixOf, type Proposal, type Situation } from "../fix.js";
-import { ofEntry, type PlacedEntry } from "../placed-stores.js";
+import { durationText } from "../../../base/units/duration-text.ts";
+import { nameText } from "../../../base/words.ts";
+import { mean } from "../../../engine/variates.ts";
+import type { YamlPath } from "../../../kube/read/yaml-document.ts";
+import { durationUs } from "../../../scenario/scalars.ts";
+import { itemOf } from "../data.ts";
+import { type Change, fixOf, type Proposal, type Situation } from "../fix.ts";
+import { ofEntry, type PlacedEntry } from "../placed-stores.ts";
 
 /** The times that the model assumes for a storage array, and for the replicated disks of the cloud providers. */
 const FAILOVERS = ["30s", "10s"];

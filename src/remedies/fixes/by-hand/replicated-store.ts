@@ -8,35 +8,35 @@
  * For example, the Deployment `db` runs the image postgres on one claim. It becomes a StatefulSet with the profile `patroni` and a
  * synchronous standby, and its Service selects the label that Patroni puts on the primary.
  */
-import { present } from "../../../base/assert.js";
-import { valueAt } from "../../../base/units/plain-data.js";
-import { nameText } from "../../../base/words.js";
-import { cachesOf } from "../../../cluster/model/data.js";
-import type { Volume } from "../../../kube/api/pods.js";
-import { defaultClassOf } from "../../../kube/api/storage.js";
-import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../../kube/api/well-known.js";
-import type { Mapping } from "../../../kube/read/operators/manifest.js";
-import { ASSUMED_PROVISIONER } from "../../../kube/read/storage.js";
-import { dataStoreKind, imageName } from "../../../scenario/applications/data-stores.js";
-import { CLOUDNATIVEPG } from "../../../scenario/applications/profiles/cloudnativepg.js";
-import { PATRONI } from "../../../scenario/applications/profiles/patroni.js";
-import { STANDALONE } from "../../../scenario/applications/single-stores.js";
-import type { Edit, WrittenObject } from "../../manifests/edits.js";
+import { present } from "../../../base/assert.ts";
+import { valueAt } from "../../../base/units/plain-data.ts";
+import { nameText } from "../../../base/words.ts";
+import { cachesOf } from "../../../cluster/model/data.ts";
+import type { Volume } from "../../../kube/api/pods.ts";
+import { defaultClassOf } from "../../../kube/api/storage.ts";
+import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../../kube/api/well-known.ts";
+import type { Mapping } from "../../../kube/read/operators/manifest.ts";
+import { ASSUMED_PROVISIONER } from "../../../kube/read/storage.ts";
+import { dataStoreKind, imageName } from "../../../scenario/applications/data-stores.ts";
+import { CLOUDNATIVEPG } from "../../../scenario/applications/profiles/cloudnativepg.ts";
+import { PATRONI } from "../../../scenario/applications/profiles/patroni.ts";
+import { STANDALONE } from "../../../scenario/applications/single-stores.ts";
+import type { Edit, WrittenObject } from "../../manifests/edits.ts";
 import {
   applicationOf,
   hasClaimTemplate,
   votersOf,
   whyVolumeIsExclusive,
-} from "../../manifests/replication.js";
-import { type FixTarget, servicesOf } from "../../manifests/targets.js";
-import { itemsAt, selectorOf, setMembers } from "../../workloads/remedy.js";
-import { withConstraint } from "../../workloads/spread-constraints.js";
-import { type Change, type Fix, failuresBehind, type Proposal, type Situation } from "../fix.js";
-import { takeoversForRestores } from "../runbooks/takeovers.js";
-import { domainCount } from "../spread.js";
-import { ruleOf, storeIn } from "../store.js";
-import { withKind } from "./other-kind.js";
-import { claimOf, dataVolumesIn, newClass, onlyPodOf, POD_PATH, sizeOfVolume } from "./single-pod.js";
+} from "../../manifests/replication.ts";
+import { type FixTarget, servicesOf } from "../../manifests/targets.ts";
+import { itemsAt, selectorOf, setMembers } from "../../workloads/remedy.ts";
+import { withConstraint } from "../../workloads/spread-constraints.ts";
+import { type Change, type Fix, failuresBehind, type Proposal, type Situation } from "../fix.ts";
+import { takeoversForRestores } from "../runbooks/takeovers.ts";
+import { domainCount } from "../spread.ts";
+import { ruleOf, storeIn } from "../store.ts";
+import { withKind } from "./other-kind.ts";
+import { claimOf, dataVolumesIn, newClass, onlyPodOf, POD_PATH, sizeOfVolume } from "./single-pod.ts";
 
 interface Product {
   /** It matches a word in the name of the image. */

@@ -1,13 +1,13 @@
 /** Finds a workload that has one pod, and the volumes with its data, which work by hand replaces. */
-import { formatQuantity } from "../../../base/units/quantity.js";
-import type { Volume } from "../../../kube/api/pods.js";
-import type { PersistentVolumeClaim } from "../../../kube/api/storage.js";
-import { workloadSize } from "../../../kube/rules/workload-kinds.js";
-import { dataVolumesOf } from "../../../scenario/applications/data-storage.js";
-import { workloadsOf } from "../../../scenario/applications/workloads.js";
-import { type Edit, keyOfManifest, type WrittenObject } from "../../manifests/edits.js";
-import { autoscalerOf, type FixTarget } from "../../manifests/targets.js";
-import type { Situation } from "../fix.js";
+import { formatQuantity } from "../../../base/units/quantity.ts";
+import type { Volume } from "../../../kube/api/pods.ts";
+import type { PersistentVolumeClaim } from "../../../kube/api/storage.ts";
+import { workloadSize } from "../../../kube/rules/workload-kinds.ts";
+import { dataVolumesOf } from "../../../scenario/applications/data-storage.ts";
+import { workloadsOf } from "../../../scenario/applications/workloads.ts";
+import { type Edit, keyOfManifest, type WrittenObject } from "../../manifests/edits.ts";
+import { autoscalerOf, type FixTarget } from "../../manifests/targets.ts";
+import type { Situation } from "../fix.ts";
 
 export const POD_PATH = ["spec", "template", "spec"];
 

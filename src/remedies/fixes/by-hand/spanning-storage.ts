@@ -6,17 +6,17 @@
  * system, which allows further replicas. Two writers would damage a database such as SQLite, so that gets a disk. Its pod can then
  * start in another zone, once the lost node has released the volume (node-fencing.ts).
  */
-import { parseSubject } from "../../../base/metrics/subject.js";
-import { valueAt } from "../../../base/units/plain-data.js";
-import { nameText } from "../../../base/words.js";
-import type { Volume } from "../../../kube/api/pods.js";
-import type { Mapping } from "../../../kube/read/operators/manifest.js";
-import { ASSUMED_PROVISIONER } from "../../../kube/read/storage.js";
-import { dataStoreOf } from "../../../scenario/applications/data-stores.js";
-import { type Edit, keyOfManifest } from "../../manifests/edits.js";
-import { signOfLocalData } from "../../manifests/replication.js";
-import { itemsAt, setMembers } from "../../workloads/remedy.js";
-import { failuresBehind, fixOf, type Proposal, type Situation } from "../fix.js";
+import { parseSubject } from "../../../base/metrics/subject.ts";
+import { valueAt } from "../../../base/units/plain-data.ts";
+import { nameText } from "../../../base/words.ts";
+import type { Volume } from "../../../kube/api/pods.ts";
+import type { Mapping } from "../../../kube/read/operators/manifest.ts";
+import { ASSUMED_PROVISIONER } from "../../../kube/read/storage.ts";
+import { dataStoreOf } from "../../../scenario/applications/data-stores.ts";
+import { type Edit, keyOfManifest } from "../../manifests/edits.ts";
+import { signOfLocalData } from "../../manifests/replication.ts";
+import { itemsAt, setMembers } from "../../workloads/remedy.ts";
+import { failuresBehind, fixOf, type Proposal, type Situation } from "../fix.ts";
 import {
   claimOf,
   dataVolumesIn,
@@ -25,7 +25,7 @@ import {
   sizeOfVolume,
   type WrittenWorkload,
   writtenWorkloadOf,
-} from "./single-pod.js";
+} from "./single-pod.ts";
 
 interface StorageKind {
   readonly className: string;

@@ -1,6 +1,6 @@
 /** Gives pods more IP addresses. The ranges belong to the network and to the flags of the cluster, so no patch has them. */
-import { isMapping } from "../../../base/units/plain-data.js";
-import { fixOf } from "../fix.js";
+import { isMapping } from "../../../base/units/plain-data.ts";
+import { fixOf } from "../fix.ts";
 
 const ADDRESSES = ["network", "addresses"];
 /** The new ranges lie in 100.64.0.0/10 (RFC 6598), which Amazon EKS and GKE recommend for pods. */

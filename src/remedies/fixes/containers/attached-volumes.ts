@@ -1,9 +1,9 @@
 /** Changes for pods that wait for a volume which is attached to another node. */
-import { LABEL_HOSTNAME } from "../../../topology/topology.js";
-import { holdsData } from "../../manifests/replication.js";
-import { itemsAt, selectorOf, setMembers } from "../../workloads/remedy.js";
-import { fixOf } from "../fix.js";
-import { ofWorkload } from "../workloads.js";
+import { LABEL_HOSTNAME } from "../../../topology/topology.ts";
+import { holdsData } from "../../manifests/replication.ts";
+import { itemsAt, selectorOf, setMembers } from "../../workloads/remedy.ts";
+import { fixOf } from "../fix.ts";
+import { ofWorkload } from "../workloads.ts";
 
 const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
 

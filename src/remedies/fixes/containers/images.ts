@@ -1,9 +1,9 @@
 /** Changes to how nodes get their images. They are made in the registry, on the nodes or in the releases, so no patch has them. */
-import { countText, listText, nameText } from "../../../base/words.js";
-import { isLatest, pullsAlways } from "../../../kube/api/containers.js";
-import { fixOf, type Proposal } from "../fix.js";
-import { sparedCentres } from "../store.js";
-import { ofWorkload, pullIfNotPresent } from "../workloads.js";
+import { countText, listText, nameText } from "../../../base/words.ts";
+import { isLatest, pullsAlways } from "../../../kube/api/containers.ts";
+import { fixOf, type Proposal } from "../fix.ts";
+import { sparedCentres } from "../store.ts";
+import { ofWorkload, pullIfNotPresent } from "../workloads.ts";
 
 const PARALLEL_PULLS = [3, 10] as const;
 

@@ -1,13 +1,13 @@
 /** Changes to when the pods of a workload start and stop. */
-import { durationText } from "../../../base/units/duration-text.js";
-import { SECOND } from "../../../base/units/time.js";
-import { nameText } from "../../../base/words.js";
-import { mean } from "../../../engine/variates.js";
-import { preStopSeconds } from "../../../kube/api/pods.js";
-import { ifChanged, itemsAt, setMembers } from "../../workloads/remedy.js";
-import { minimumOf, scaleTo } from "../../workloads/scaling.js";
-import { fixOf, type Proposal } from "../fix.js";
-import { ofWorkload } from "../workloads.js";
+import { durationText } from "../../../base/units/duration-text.ts";
+import { SECOND } from "../../../base/units/time.ts";
+import { nameText } from "../../../base/words.ts";
+import { mean } from "../../../engine/variates.ts";
+import { preStopSeconds } from "../../../kube/api/pods.ts";
+import { ifChanged, itemsAt, setMembers } from "../../workloads/remedy.ts";
+import { minimumOf, scaleTo } from "../../workloads/scaling.ts";
+import { fixOf, type Proposal } from "../fix.ts";
+import { ofWorkload } from "../workloads.ts";
 
 const GRACE_SECONDS = [60, 120, 300, 600] as const;
 const MIN_READY_SECONDS = [15, 60, 180] as const;

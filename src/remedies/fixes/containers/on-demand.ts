@@ -1,11 +1,11 @@
 /** Keeps the pods of a workload off spot nodes. */
 
-import { isDeepEqual, valueAt } from "../../../base/units/plain-data.js";
-import { PROVIDERS } from "../../../kube/providers/table.js";
-import type { Mapping } from "../../../kube/read/operators/manifest.js";
-import { itemsAt, setMembers } from "../../workloads/remedy.js";
-import { fixOf } from "../fix.js";
-import { ofWorkload } from "../workloads.js";
+import { isDeepEqual, valueAt } from "../../../base/units/plain-data.ts";
+import { PROVIDERS } from "../../../kube/providers/table.ts";
+import type { Mapping } from "../../../kube/read/operators/manifest.ts";
+import { itemsAt, setMembers } from "../../workloads/remedy.ts";
+import { fixOf } from "../fix.ts";
+import { ofWorkload } from "../workloads.ts";
 
 const SPOT_LABELS = Object.values(PROVIDERS).flatMap(({ spot }) => Object.entries(spot?.labels ?? {}));
 const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";

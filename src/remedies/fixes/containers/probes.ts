@@ -1,15 +1,15 @@
 /** Changes to probes that fail a container which is only slow. */
-import { durationText } from "../../../base/units/duration-text.js";
-import { isMapping, valueAt } from "../../../base/units/plain-data.js";
-import { SECOND } from "../../../base/units/time.js";
-import type { Container, Probe } from "../../../kube/api/containers.js";
-import type { Mapping } from "../../../kube/read/operators/manifest.js";
-import type { Edit } from "../../manifests/edits.js";
-import type { FixTarget } from "../../manifests/targets.js";
-import { ifChanged, setMembers } from "../../workloads/remedy.js";
-import { type Fix, fixOf, type Proposal } from "../fix.js";
-import { probeMakesCall } from "../requests/clients.js";
-import { ofWorkload } from "../workloads.js";
+import { durationText } from "../../../base/units/duration-text.ts";
+import { isMapping, valueAt } from "../../../base/units/plain-data.ts";
+import { SECOND } from "../../../base/units/time.ts";
+import type { Container, Probe } from "../../../kube/api/containers.ts";
+import type { Mapping } from "../../../kube/read/operators/manifest.ts";
+import type { Edit } from "../../manifests/edits.ts";
+import type { FixTarget } from "../../manifests/targets.ts";
+import { ifChanged, setMembers } from "../../workloads/remedy.ts";
+import { type Fix, fixOf, type Proposal } from "../fix.ts";
+import { probeMakesCall } from "../requests/clients.ts";
+import { ofWorkload } from "../workloads.ts";
 
 const START_SECONDS = [120, 300, 900, 1800] as const;
 /** The default of a probe. A longer period would delay the pod's readiness. */

@@ -1,10 +1,10 @@
 /** Fixes that change a flag of etcd or of another component of the control plane. */
-import { API_SERVER_DEFAULTS, ETCD_DEFAULTS } from "../../../scenario/defaults.js";
-import { durationUs, quantityOf } from "../../../scenario/scalars.js";
-import { ETCD_QUOTA_DEFAULT } from "../../../scenario/schema/etcd-database.js";
-import { type Fix, fixOf, type Proposal } from "../fix.js";
-import { scenarioOnlyStep } from "../manual-steps.js";
-import { clusterIn } from "../quorum/third-place.js";
+import { API_SERVER_DEFAULTS, ETCD_DEFAULTS } from "../../../scenario/defaults.ts";
+import { durationUs, quantityOf } from "../../../scenario/scalars.ts";
+import { ETCD_QUOTA_DEFAULT } from "../../../scenario/schema/etcd-database.ts";
+import { type Fix, fixOf, type Proposal } from "../fix.ts";
+import { scenarioOnlyStep } from "../manual-steps.ts";
+import { clusterIn } from "../quorum/third-place.ts";
 
 /** etcd warns of a larger quota at its start (`MaxQuotaBytes`). */
 const QUOTA_MAX = "8Gi";

@@ -1,16 +1,16 @@
 /** Gives a store or etcd a member in a third place (third-place.ts). People must provide that place and its machine. */
-import { present } from "../../../base/assert.js";
-import { counted } from "../../../base/text-table.js";
-import { listText, nameText } from "../../../base/words.js";
-import { centreAt } from "../../../cluster/network/rules/locations.js";
-import { Placements } from "../../../cluster/results/placement.js";
-import { LABEL_HOSTNAME, LABEL_ZONE } from "../../../topology/topology.js";
-import { votersOf } from "../../manifests/replication.js";
-import { oddMembers } from "../../workloads/replicas.js";
-import type { Change, Fix, Proposal, Situation } from "../fix.js";
-import { STRICTEST_SPREAD } from "../spread.js";
-import { ofWorkload } from "../workloads.js";
-import { clusterIn, type FurtherPlaces, furtherPlaces, nodesLike } from "./third-place.js";
+import { present } from "../../../base/assert.ts";
+import { counted } from "../../../base/text-table.ts";
+import { listText, nameText } from "../../../base/words.ts";
+import { centreAt } from "../../../cluster/network/rules/locations.ts";
+import { Placements } from "../../../cluster/results/placement.ts";
+import { LABEL_HOSTNAME, LABEL_ZONE } from "../../../topology/topology.ts";
+import { votersOf } from "../../manifests/replication.ts";
+import { oddMembers } from "../../workloads/replicas.ts";
+import type { Change, Fix, Proposal, Situation } from "../fix.ts";
+import { STRICTEST_SPREAD } from "../spread.ts";
+import { ofWorkload } from "../workloads.ts";
+import { clusterIn, type FurtherPlaces, furtherPlaces, nodesLike } from "./third-place.ts";
 
 const evenMembersToOdd = ofWorkload((target, cluster) =>
   (votersOf(target) ?? 1) % 2 === 0 ? oddMembers(target, cluster) : undefined,

@@ -8,18 +8,18 @@
  * For example, a store has nodes in the zones a and b, and the failure takes a. The result is a new zone c in the same region,
  * whose links are as slow as the one between a and b.
  */
-import { present } from "../../../base/assert.js";
-import { placeText, termFor } from "../../../base/topology-terms.js";
-import { type ClusterModel, clustersOf } from "../../../cluster/model/clusters.js";
-import { mean } from "../../../engine/variates.js";
-import type { NodePoolInput } from "../../../scenario/schema/topology.js";
-import type { Centre } from "../../../topology/topology.js";
-import type { Edit } from "../../manifests/edits.js";
-import type { Obstacle } from "../../workloads/remedy.js";
-import type { EditedFiles } from "../files.js";
-import { failuresBehind, type Situation } from "../fix.js";
-import { centresOf } from "../nodes.js";
-import { lossIn } from "../runbook-edits.js";
+import { present } from "../../../base/assert.ts";
+import { placeText, termFor } from "../../../base/topology-terms.ts";
+import { type ClusterModel, clustersOf } from "../../../cluster/model/clusters.ts";
+import { mean } from "../../../engine/variates.ts";
+import type { NodePoolInput } from "../../../scenario/schema/topology.ts";
+import type { Centre } from "../../../topology/topology.ts";
+import type { Edit } from "../../manifests/edits.ts";
+import type { Obstacle } from "../../workloads/remedy.ts";
+import type { EditedFiles } from "../files.ts";
+import { failuresBehind, type Situation } from "../fix.ts";
+import { centresOf } from "../nodes.ts";
+import { lossIn } from "../runbook-edits.ts";
 
 /** A majority survives the loss of any one of this many places. */
 const PLACES_MIN = 3;

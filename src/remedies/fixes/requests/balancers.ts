@@ -1,20 +1,20 @@
 /** Changes to the load balancers and DNS names in front of the cluster. Most are made on devices that no manifest describes. */
-import { parseSubject, qualifiedName } from "../../../base/metrics/subject.js";
-import { durationText } from "../../../base/units/duration-text.js";
-import { valueAt } from "../../../base/units/plain-data.js";
-import { SECOND } from "../../../base/units/time.js";
-import { listText } from "../../../base/words.js";
-import type { EntryPointModel } from "../../../cluster/entry-points/rules/model.js";
-import type { Labels } from "../../../kube/api/metadata.js";
-import { compileMatchLabels } from "../../../kube/api/selectors.js";
-import type { Mapping } from "../../../kube/read/operators/manifest.js";
-import { ENTRY_POINT_DEFAULTS } from "../../../scenario/defaults.js";
-import { timerUs } from "../../../scenario/evidence/manifests.js";
-import { durationUs, ratePerSecond } from "../../../scenario/scalars.js";
-import { itemsAt, setMembers } from "../../workloads/remedy.js";
-import { cloudFront, statedEntry, writtenObjects } from "../entry-settings.js";
-import { type Change, fixOf, type Proposal, type Situation } from "../fix.js";
-import { sparedCentres } from "../store.js";
+import { parseSubject, qualifiedName } from "../../../base/metrics/subject.ts";
+import { durationText } from "../../../base/units/duration-text.ts";
+import { valueAt } from "../../../base/units/plain-data.ts";
+import { SECOND } from "../../../base/units/time.ts";
+import { listText } from "../../../base/words.ts";
+import type { EntryPointModel } from "../../../cluster/entry-points/rules/model.ts";
+import type { Labels } from "../../../kube/api/metadata.ts";
+import { compileMatchLabels } from "../../../kube/api/selectors.ts";
+import type { Mapping } from "../../../kube/read/operators/manifest.ts";
+import { ENTRY_POINT_DEFAULTS } from "../../../scenario/defaults.ts";
+import { timerUs } from "../../../scenario/evidence/manifests.ts";
+import { durationUs, ratePerSecond } from "../../../scenario/scalars.ts";
+import { itemsAt, setMembers } from "../../workloads/remedy.ts";
+import { cloudFront, statedEntry, writtenObjects } from "../entry-settings.ts";
+import { type Change, fixOf, type Proposal, type Situation } from "../fix.ts";
+import { sparedCentres } from "../store.ts";
 
 const ENTRY_POINTS = ["network", "entryPoints"];
 const UNPRICED = "The price leaves out these hosts.";

@@ -4,19 +4,19 @@
  * A client is an entry of `workload.calls` or `workload.traffic`. What a request needs stays as it is, and so does the patience of
  * the users outside the cluster: their timeout and retries decide which requests count as failed (../question.ts).
  */
-import { qualifiedName, withNamespace } from "../../../base/metrics/subject.js";
-import { durationText } from "../../../base/units/duration-text.js";
-import { SECOND } from "../../../base/units/time.js";
-import { listText, nameText } from "../../../base/words.js";
-import type { ProbeKind } from "../../../cluster/discovery/rules/model.js";
-import type { Mapping } from "../../../kube/read/operators/manifest.js";
-import type { YamlPath } from "../../../kube/read/yaml-document.js";
-import { DEAD_CONNECTION_TIMEOUT } from "../../../scenario/defaults.js";
-import { durationUs, fullReference } from "../../../scenario/scalars.js";
-import { itemsAt } from "../../workloads/remedy.js";
-import type { EditedFiles } from "../files.js";
-import { type Fix, fixOf, type Proposal, type Situation } from "../fix.js";
-import { servicesBefore } from "./services.js";
+import { qualifiedName, withNamespace } from "../../../base/metrics/subject.ts";
+import { durationText } from "../../../base/units/duration-text.ts";
+import { SECOND } from "../../../base/units/time.ts";
+import { listText, nameText } from "../../../base/words.ts";
+import type { ProbeKind } from "../../../cluster/discovery/rules/model.ts";
+import type { Mapping } from "../../../kube/read/operators/manifest.ts";
+import type { YamlPath } from "../../../kube/read/yaml-document.ts";
+import { DEAD_CONNECTION_TIMEOUT } from "../../../scenario/defaults.ts";
+import { durationUs, fullReference } from "../../../scenario/scalars.ts";
+import { itemsAt } from "../../workloads/remedy.ts";
+import type { EditedFiles } from "../files.ts";
+import { type Fix, fixOf, type Proposal, type Situation } from "../fix.ts";
+import { servicesBefore } from "./services.ts";
 
 interface Client {
   readonly path: YamlPath;

@@ -1,5 +1,5 @@
 /** Lets the pods of a workload find the Services that they call. */
-import { ifChanged, type Remedy, setMembers } from "../../workloads/remedy.js";
+import { ifChanged, type Remedy, setMembers } from "../../workloads/remedy.ts";
 
 export const useClusterDns: Remedy = ({ source, paths: { pod }, workload, name }) => {
   const { resolver, hostNetwork } = workload.template.spec;

@@ -1,22 +1,22 @@
 /** Allows the requests that a NetworkPolicy drops. The subject is the workload that they were sent to. */
-import { isDeepEqual } from "../../../base/units/plain-data.js";
-import { nameText } from "../../../base/words.js";
+import { isDeepEqual } from "../../../base/units/plain-data.ts";
+import { nameText } from "../../../base/words.ts";
 import {
   forbiddenBy,
   type PolicyPod,
   portsText,
   type TargetPort,
-} from "../../../cluster/container-network/rules/network-policies.js";
-import type { NetworkPolicy } from "../../../kube/api/network-policies.js";
-import { compileLabelSelector } from "../../../kube/api/selectors.js";
-import type { Mapping } from "../../../kube/read/operators/manifest.js";
-import { podOf } from "../../../scenario/network-policies.js";
-import type { Edit, WrittenObject } from "../../manifests/edits.js";
-import type { FixTarget } from "../../manifests/targets.js";
-import { questionFor } from "../../safety.js";
-import { itemsAt, selectorOf, setMembers } from "../../workloads/remedy.js";
-import { type Change, fixOf, type Proposal, type Situation } from "../fix.js";
-import { OWN_MANIFESTS } from "../workloads.js";
+} from "../../../cluster/container-network/rules/network-policies.ts";
+import type { NetworkPolicy } from "../../../kube/api/network-policies.ts";
+import { compileLabelSelector } from "../../../kube/api/selectors.ts";
+import type { Mapping } from "../../../kube/read/operators/manifest.ts";
+import { podOf } from "../../../scenario/network-policies.ts";
+import type { Edit, WrittenObject } from "../../manifests/edits.ts";
+import type { FixTarget } from "../../manifests/targets.ts";
+import { questionFor } from "../../safety.ts";
+import { itemsAt, selectorOf, setMembers } from "../../workloads/remedy.ts";
+import { type Change, fixOf, type Proposal, type Situation } from "../fix.ts";
+import { OWN_MANIFESTS } from "../workloads.ts";
 
 type Direction = "ingress" | "egress";
 

@@ -1,11 +1,11 @@
 /** Changes for pods that have more requests than they can answer, other than their own replicas (../replicas.ts). */
-import { namePattern } from "../../../base/name-pattern.js";
-import { nameText } from "../../../base/words.js";
-import { fullReference } from "../../../scenario/scalars.js";
-import { itemsAt } from "../../workloads/remedy.js";
-import { type Fix, fixOf, type Proposal } from "../fix.js";
-import { SPARE_REPLICAS } from "../replicas.js";
-import { workloadsBehind } from "./services.js";
+import { namePattern } from "../../../base/name-pattern.ts";
+import { nameText } from "../../../base/words.ts";
+import { fullReference } from "../../../scenario/scalars.ts";
+import { itemsAt } from "../../workloads/remedy.ts";
+import { type Fix, fixOf, type Proposal } from "../fix.ts";
+import { SPARE_REPLICAS } from "../replicas.ts";
+import { workloadsBehind } from "./services.ts";
 
 const QUEUE_LENGTHS = [100, 10] as const;
 

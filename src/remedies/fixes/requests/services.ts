@@ -1,20 +1,20 @@
 /** Changes to which pods a Service sends requests to. The subject is the Service, unless a fix says otherwise. */
-import { parseSubject } from "../../../base/metrics/subject.js";
-import { isDeepEqual, valueAt } from "../../../base/units/plain-data.js";
-import { listText, nameText } from "../../../base/words.js";
-import { compileMatchLabels } from "../../../kube/api/selectors.js";
-import type { Service } from "../../../kube/api/services.js";
-import type { WorkloadObject } from "../../../kube/api/workloads.js";
-import { HINT_ANNOTATIONS } from "../../../kube/read/kinds/cluster.js";
-import { targetContainer } from "../../../kube/rules/target-ports.js";
-import { isWorkload, subjectOf } from "../../../kube/rules/workload-kinds.js";
-import { imageName } from "../../../scenario/applications/data-stores.js";
-import { strayBackends } from "../../../scenario/evidence/stray-endpoints.js";
-import { manifestKey, type WrittenObject } from "../../manifests/edits.js";
-import { questionFor } from "../../safety.js";
-import { itemsAt, setMembers } from "../../workloads/remedy.js";
-import { type Alternative, type Fix, fixOf, type Proposal, type Situation } from "../fix.js";
-import { OWN_MANIFESTS } from "../workloads.js";
+import { parseSubject } from "../../../base/metrics/subject.ts";
+import { isDeepEqual, valueAt } from "../../../base/units/plain-data.ts";
+import { listText, nameText } from "../../../base/words.ts";
+import { compileMatchLabels } from "../../../kube/api/selectors.ts";
+import type { Service } from "../../../kube/api/services.ts";
+import type { WorkloadObject } from "../../../kube/api/workloads.ts";
+import { HINT_ANNOTATIONS } from "../../../kube/read/kinds/cluster.ts";
+import { targetContainer } from "../../../kube/rules/target-ports.ts";
+import { isWorkload, subjectOf } from "../../../kube/rules/workload-kinds.ts";
+import { imageName } from "../../../scenario/applications/data-stores.ts";
+import { strayBackends } from "../../../scenario/evidence/stray-endpoints.ts";
+import { manifestKey, type WrittenObject } from "../../manifests/edits.ts";
+import { questionFor } from "../../safety.ts";
+import { itemsAt, setMembers } from "../../workloads/remedy.ts";
+import { type Alternative, type Fix, fixOf, type Proposal, type Situation } from "../fix.ts";
+import { OWN_MANIFESTS } from "../workloads.ts";
 
 /** These keys say which part of an application a pod is. Another key, such as `slot`, may differ in the next release. */
 const PART_KEY = /(?:^|[/._-])(?:app|application|component|name|process|role|service|tier|type)$/i;

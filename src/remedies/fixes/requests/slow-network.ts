@@ -1,8 +1,8 @@
 /** A runbook for a slow or lossy network, which neither Kubernetes nor a health check reacts to. */
-import { qualifiedName } from "../../../base/metrics/subject.js";
-import { itemsAt } from "../../workloads/remedy.js";
-import { failuresBehind, fixOf, type Proposal } from "../fix.js";
-import { REACTION } from "../slow-members.js";
+import { qualifiedName } from "../../../base/metrics/subject.ts";
+import { itemsAt } from "../../workloads/remedy.ts";
+import { failuresBehind, fixOf, type Proposal } from "../fix.ts";
+import { REACTION } from "../slow-members.ts";
 
 /** A link has two ends, and only a simulation shows which of them the users should leave. */
 export const LEAVE_SLOW_NETWORK = fixOf(leaveCentre(0), leaveCentre(1));

@@ -1,13 +1,13 @@
 /** Short runbooks for states that only people can end. */
-import { parseSubject } from "../../../base/metrics/subject.js";
-import { listText, nameText } from "../../../base/words.js";
-import { TIMES } from "../../../scenario/init/study/actors.js";
-import type { ActorInput } from "../../../scenario/schema/actors.js";
-import { itemsAt } from "../../workloads/remedy.js";
-import type { EditedFiles } from "../files.js";
-import { type Change, fixOf } from "../fix.js";
-import { scenarioOnlyStep } from "../manual-steps.js";
-import { kindOf } from "../runbook-edits.js";
+import { parseSubject } from "../../../base/metrics/subject.ts";
+import { listText, nameText } from "../../../base/words.ts";
+import { TIMES } from "../../../scenario/init/study/actors.ts";
+import type { ActorInput } from "../../../scenario/schema/actors.ts";
+import { itemsAt } from "../../workloads/remedy.ts";
+import type { EditedFiles } from "../files.ts";
+import { type Change, fixOf } from "../fix.ts";
+import { scenarioOnlyStep } from "../manual-steps.ts";
+import { kindOf } from "../runbook-edits.ts";
 
 /** How long a state lasts before an alert fires. It outlasts the restart of a node or of an etcd member. */
 export const ALERT_TIME = "5m";

@@ -4,11 +4,11 @@
  * For example, a runbook promotes a replica and then restores etcd, which the promotion needs. Or it moves the users and then
  * scales up the standby. In the usual order (runbook-edits.ts), each step follows those that it needs.
  */
-import { listText } from "../../../base/words.js";
-import type { StepInput } from "../../../scenario/schema/actors.js";
-import { failuresBehind, fixOf, type Proposal } from "../fix.js";
-import { scenarioOnlyStep } from "../manual-steps.js";
-import { kindOf, lossIn, phaseOf, rankOf, runbookFor, startsWayBack } from "../runbook-edits.js";
+import { listText } from "../../../base/words.ts";
+import type { StepInput } from "../../../scenario/schema/actors.ts";
+import { failuresBehind, fixOf, type Proposal } from "../fix.ts";
+import { scenarioOnlyStep } from "../manual-steps.ts";
+import { kindOf, lossIn, phaseOf, rankOf, runbookFor, startsWayBack } from "../runbook-edits.ts";
 
 export const STEP_ORDER = fixOf(reordered(rankOf), reordered(withChoresLast));
 

@@ -1,6 +1,6 @@
 /** Lets an upgrade add each new node before it drains an old one. The upgrade itself stays, with its times. */
-import { fixOf } from "../fix.js";
-import { scenarioOnlyStep } from "../manual-steps.js";
+import { fixOf } from "../fix.ts";
+import { scenarioOnlyStep } from "../manual-steps.ts";
 
 export const SURGE_UPGRADE = fixOf(({ files }) => {
   const { actors = [] } = files.edited().parsed.scenario.spec;

@@ -7,23 +7,23 @@
  * For example, Patroni gets a member in each of the centres a, b and far. The runbook for the site with a and b then promotes
  * the replica in far, and lets it write alone. The runbook for a only fences the lost member, and rebuilds it after the repair.
  */
-import { present } from "../../../base/assert.js";
-import { listText, nameText } from "../../../base/words.js";
-import { type ApplicationModel, hasOneCopy } from "../../../cluster/applications/rules/model.js";
-import { recoverySteps } from "../../../cluster/applications/rules/recovery-steps.js";
-import type { Model } from "../../../cluster/model/model.js";
-import { allSteps, type RunbookPart, storePart } from "../../../scenario/applications/runbook-steps.js";
-import type { Arrangement } from "../../../scenario/designs/arrangement.js";
-import { designInputOf } from "../../../scenario/designs/input.js";
-import { lossInCluster, lostReplicas } from "../../../scenario/designs/store-losses.js";
-import { designStoreOf } from "../../../scenario/designs/stores.js";
-import { TIMES } from "../../../scenario/init/study/actors.js";
-import { COPY } from "../../../scenario/init/study/stores.js";
-import { fullReference } from "../../../scenario/scalars.js";
-import type { ActorInput, StepInput } from "../../../scenario/schema/actors.js";
-import { itemOf } from "../data.js";
-import type { Change, Situation } from "../fix.js";
-import { centresAt, startsWayBack, storeIn } from "../runbook-edits.js";
+import { present } from "../../../base/assert.ts";
+import { listText, nameText } from "../../../base/words.ts";
+import { type ApplicationModel, hasOneCopy } from "../../../cluster/applications/rules/model.ts";
+import { recoverySteps } from "../../../cluster/applications/rules/recovery-steps.ts";
+import type { Model } from "../../../cluster/model/model.ts";
+import { allSteps, type RunbookPart, storePart } from "../../../scenario/applications/runbook-steps.ts";
+import type { Arrangement } from "../../../scenario/designs/arrangement.ts";
+import { designInputOf } from "../../../scenario/designs/input.ts";
+import { lossInCluster, lostReplicas } from "../../../scenario/designs/store-losses.ts";
+import { designStoreOf } from "../../../scenario/designs/stores.ts";
+import { TIMES } from "../../../scenario/init/study/actors.ts";
+import { COPY } from "../../../scenario/init/study/stores.ts";
+import { fullReference } from "../../../scenario/scalars.ts";
+import type { ActorInput, StepInput } from "../../../scenario/schema/actors.ts";
+import { itemOf } from "../data.ts";
+import type { Change, Situation } from "../fix.ts";
+import { centresAt, startsWayBack, storeIn } from "../runbook-edits.ts";
 
 /** It follows the proposal that adds the replicas, so the situation's model still has one pod, and its files have more. */
 export function takeoversForRestores({ files, model: before, subject }: Situation): Change | undefined {

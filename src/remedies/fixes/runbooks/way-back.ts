@@ -6,21 +6,21 @@
  * for the city and switches back. The switchover is refused, because the old primary is still fenced, so `rebuildReplica` is
  * inserted before it.
  */
-import { present } from "../../../base/assert.js";
-import { listText, nameText } from "../../../base/words.js";
-import { storeOf, storeRulesOf } from "../../../cluster/applications/rules/places.js";
-import { canPerform } from "../../../cluster/applications/rules/recovery-steps.js";
-import { allSteps } from "../../../scenario/applications/runbook-steps.js";
-import { unmetNeed } from "../../../scenario/compile/data-steps.js";
-import { COPY } from "../../../scenario/init/study/stores.js";
-import type { ActorInput, StepInput } from "../../../scenario/schema/actors.js";
-import { itemsAt } from "../../workloads/remedy.js";
-import { itemOf } from "../data.js";
-import type { EditedFiles } from "../files.js";
-import { type Change, fixOf, type Proposal, type Situation } from "../fix.js";
-import { scenarioOnlyStep } from "../manual-steps.js";
-import { centresAt, kindOf, lossIn, startsWayBack, storeIn } from "../runbook-edits.js";
-import { ASSUMED_WRITES } from "../stores/backup.js";
+import { present } from "../../../base/assert.ts";
+import { listText, nameText } from "../../../base/words.ts";
+import { storeOf, storeRulesOf } from "../../../cluster/applications/rules/places.ts";
+import { canPerform } from "../../../cluster/applications/rules/recovery-steps.ts";
+import { allSteps } from "../../../scenario/applications/runbook-steps.ts";
+import { unmetNeed } from "../../../scenario/compile/data-steps.ts";
+import { COPY } from "../../../scenario/init/study/stores.ts";
+import type { ActorInput, StepInput } from "../../../scenario/schema/actors.ts";
+import { itemsAt } from "../../workloads/remedy.ts";
+import { itemOf } from "../data.ts";
+import type { EditedFiles } from "../files.ts";
+import { type Change, fixOf, type Proposal, type Situation } from "../fix.ts";
+import { scenarioOnlyStep } from "../manual-steps.ts";
+import { centresAt, kindOf, lossIn, startsWayBack, storeIn } from "../runbook-edits.ts";
+import { ASSUMED_WRITES } from "../stores/backup.ts";
 
 const COSTS: Readonly<Record<string, string>> = {
   rebuildReplica:

@@ -1,13 +1,13 @@
 /** Fixes for settings that limit how many pods can run, or for how long. */
-import { valueAt } from "../../../base/units/plain-data.js";
-import { wholeValue } from "../../../base/units/quantity.js";
-import { nameText } from "../../../base/words.js";
-import { scaleTargetOf } from "../../../kube/rules/workload-kinds.js";
-import { bytesOf } from "../../../scenario/scalars.js";
-import { itemsAt, orNothing, setMembers } from "../../workloads/remedy.js";
-import { type Fix, fixOf, type Situation } from "../fix.js";
-import { SPARE_REPLICAS } from "../replicas.js";
-import { OWN_MANIFESTS } from "../workloads.js";
+import { valueAt } from "../../../base/units/plain-data.ts";
+import { wholeValue } from "../../../base/units/quantity.ts";
+import { nameText } from "../../../base/words.ts";
+import { scaleTargetOf } from "../../../kube/rules/workload-kinds.ts";
+import { bytesOf } from "../../../scenario/scalars.ts";
+import { itemsAt, orNothing, setMembers } from "../../workloads/remedy.ts";
+import { type Fix, fixOf, type Situation } from "../fix.ts";
+import { SPARE_REPLICAS } from "../replicas.ts";
+import { OWN_MANIFESTS } from "../workloads.ts";
 
 const GIB = 2 ** 30;
 

@@ -2,21 +2,21 @@
  * Raises a limit of the Cluster Autoscaler for the whole cluster, if it is below what the node groups allow. Further nodes that
  * always run would cost more, and would leave the autoscaler unable to add any.
  */
-import { sumOf } from "../../../base/units/lists.js";
-import { milliValue, wholeValue } from "../../../base/units/quantity.js";
-import type { ScaleUpOptions } from "../../../cluster/autoscaling/rules/cluster-autoscaler/scale-up.js";
-import type { NodeGroupModel } from "../../../cluster/autoscaling/rules/model.js";
-import { clustersOf } from "../../../cluster/model/clusters.js";
-import type { Model } from "../../../cluster/model/model.js";
-import { AUTOSCALER_FIELD_FLAGS, isClusterAutoscalerImage } from "../../../kube/read/autoscaler-flags.js";
-import { isWorkload, subjectOf } from "../../../kube/rules/workload-kinds.js";
-import type { TopologyNode } from "../../../topology/topology.js";
-import type { Edit } from "../../manifests/edits.js";
-import { questionFor } from "../../safety.js";
-import { fixOf, type Proposal, type Situation } from "../fix.js";
-import { scenarioOnlyStep } from "../manual-steps.js";
-import { rewritten } from "../setting-text.js";
-import { settingsOf } from "./node-autoscaler.js";
+import { sumOf } from "../../../base/units/lists.ts";
+import { milliValue, wholeValue } from "../../../base/units/quantity.ts";
+import type { ScaleUpOptions } from "../../../cluster/autoscaling/rules/cluster-autoscaler/scale-up.ts";
+import type { NodeGroupModel } from "../../../cluster/autoscaling/rules/model.ts";
+import { clustersOf } from "../../../cluster/model/clusters.ts";
+import type { Model } from "../../../cluster/model/model.ts";
+import { AUTOSCALER_FIELD_FLAGS, isClusterAutoscalerImage } from "../../../kube/read/autoscaler-flags.ts";
+import { isWorkload, subjectOf } from "../../../kube/rules/workload-kinds.ts";
+import type { TopologyNode } from "../../../topology/topology.ts";
+import type { Edit } from "../../manifests/edits.ts";
+import { questionFor } from "../../safety.ts";
+import { fixOf, type Proposal, type Situation } from "../fix.ts";
+import { scenarioOnlyStep } from "../manual-steps.ts";
+import { rewritten } from "../setting-text.ts";
+import { settingsOf } from "./node-autoscaler.ts";
 
 /** Its amounts are in the unit of the flag. */
 interface Limit {

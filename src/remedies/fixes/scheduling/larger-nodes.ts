@@ -1,10 +1,10 @@
 /** Adds nodes that are large enough for a pod which no node can hold. People must choose their machine type. */
-import { formatQuantity } from "../../../base/units/quantity.js";
-import { listText, nameText } from "../../../base/words.js";
-import { Placements } from "../../../cluster/results/placement.js";
-import { amountOf, podRequestsOf, roundedAmount } from "../../../policies/framework/pod-requests.js";
-import { fixOf } from "../fix.js";
-import { centresOf } from "../nodes.js";
+import { formatQuantity } from "../../../base/units/quantity.ts";
+import { listText, nameText } from "../../../base/words.ts";
+import { Placements } from "../../../cluster/results/placement.ts";
+import { amountOf, podRequestsOf, roundedAmount } from "../../../policies/framework/pod-requests.ts";
+import { fixOf } from "../fix.ts";
+import { centresOf } from "../nodes.ts";
 
 /** Each centre of the pool gets one, so that the pod survives the loss of any of them. */
 export const LARGER_NODES = fixOf(({ files, model, subject }) => {

@@ -1,14 +1,14 @@
 /** Fixes for the settings of the Cluster Autoscaler. */
-import { durationText } from "../../../base/units/duration-text.js";
-import { formatDuration, MINUTE } from "../../../base/units/time.js";
-import { listText } from "../../../base/words.js";
-import type { YamlPath } from "../../../kube/read/yaml-document.js";
-import { durationUs } from "../../../scenario/scalars.js";
-import { NODE_DEFAULTS } from "../../../scenario/schema/autoscaling.js";
-import { itemsAt, orNothing } from "../../workloads/remedy.js";
-import { fixOf, type Proposal, type Situation } from "../fix.js";
-import { scenarioOnlyStep } from "../manual-steps.js";
-import { centresOf } from "../nodes.js";
+import { durationText } from "../../../base/units/duration-text.ts";
+import { formatDuration, MINUTE } from "../../../base/units/time.ts";
+import { listText } from "../../../base/words.ts";
+import type { YamlPath } from "../../../kube/read/yaml-document.ts";
+import { durationUs } from "../../../scenario/scalars.ts";
+import { NODE_DEFAULTS } from "../../../scenario/schema/autoscaling.ts";
+import { itemsAt, orNothing } from "../../workloads/remedy.ts";
+import { fixOf, type Proposal, type Situation } from "../fix.ts";
+import { scenarioOnlyStep } from "../manual-steps.ts";
+import { centresOf } from "../nodes.ts";
 
 /** A pool with limits of its own is a node group in its centre. The limits of the former group are divided among them. */
 export const ZONAL_GROUPS = fixOf((situation) => {

@@ -1,15 +1,15 @@
 /** Lets a Pending pod use nodes that one of its rules excludes. A rule may be deliberate, so each change comes with a question. */
-import { isDeepEqual, valueAt } from "../../../base/units/plain-data.js";
-import { listText } from "../../../base/words.js";
-import { Placements } from "../../../cluster/results/placement.js";
-import { CONTROL_PLANE_TAINTS } from "../../../kube/api/well-known.js";
-import { tieToNode } from "../../manifests/node-ties.js";
-import { holdsData } from "../../manifests/replication.js";
-import { questionFor } from "../../safety.js";
-import { ifChanged, itemsAt, orNothing, type Remedy, setMembers } from "../../workloads/remedy.js";
-import { fixOf, type Proposal, type Situation } from "../fix.js";
-import { relaxesIsolation } from "../isolation.js";
-import { ofWorkload } from "../workloads.js";
+import { isDeepEqual, valueAt } from "../../../base/units/plain-data.ts";
+import { listText } from "../../../base/words.ts";
+import { Placements } from "../../../cluster/results/placement.ts";
+import { CONTROL_PLANE_TAINTS } from "../../../kube/api/well-known.ts";
+import { tieToNode } from "../../manifests/node-ties.ts";
+import { holdsData } from "../../manifests/replication.ts";
+import { questionFor } from "../../safety.ts";
+import { ifChanged, itemsAt, orNothing, type Remedy, setMembers } from "../../workloads/remedy.ts";
+import { fixOf, type Proposal, type Situation } from "../fix.ts";
+import { relaxesIsolation } from "../isolation.ts";
+import { ofWorkload } from "../workloads.ts";
 
 const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
 const PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution";

@@ -1,11 +1,11 @@
 /** Fixes for the settings of add-ons that place or remove pods, or that these depend on. */
-import { isDeepEqual } from "../../../base/units/plain-data.js";
-import { nameText } from "../../../base/words.js";
-import { manifestKey } from "../../manifests/edits.js";
-import { itemsAt } from "../../workloads/remedy.js";
-import { fixOf } from "../fix.js";
-import { scenarioOnlyStep } from "../manual-steps.js";
-import { OWN_MANIFESTS } from "../workloads.js";
+import { isDeepEqual } from "../../../base/units/plain-data.ts";
+import { nameText } from "../../../base/words.ts";
+import { manifestKey } from "../../manifests/edits.ts";
+import { itemsAt } from "../../workloads/remedy.ts";
+import { fixOf } from "../fix.ts";
+import { scenarioOnlyStep } from "../manual-steps.ts";
+import { OWN_MANIFESTS } from "../workloads.ts";
 
 const DEFAULT_CLASS = "storageclass.kubernetes.io/is-default-class";
 

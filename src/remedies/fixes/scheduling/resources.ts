@@ -3,20 +3,20 @@
  * does not make the question easier, as a lower request would.
  */
 
-import { valueAt } from "../../../base/units/plain-data.js";
+import { valueAt } from "../../../base/units/plain-data.ts";
 import {
   formatQuantity,
   fromMilli,
   parseQuantity,
   type Quantity,
   wholeValue,
-} from "../../../base/units/quantity.js";
-import { quantityOf } from "../../../scenario/scalars.js";
-import { defaultCpuLimitIn } from "../../list/pods.js";
-import { holdsData } from "../../manifests/replication.js";
-import { ifChanged, itemsAt, type Remedy, setMembers } from "../../workloads/remedy.js";
-import { fixOf, type Proposal } from "../fix.js";
-import { ofWorkload } from "../workloads.js";
+} from "../../../base/units/quantity.ts";
+import { quantityOf } from "../../../scenario/scalars.ts";
+import { defaultCpuLimitIn } from "../../list/pods.ts";
+import { holdsData } from "../../manifests/replication.ts";
+import { ifChanged, itemsAt, type Remedy, setMembers } from "../../workloads/remedy.ts";
+import { fixOf, type Proposal } from "../fix.ts";
+import { ofWorkload } from "../workloads.ts";
 
 type Resource = "cpu" | "memory" | "ephemeral-storage";
 type Bound = "requests" | "limits";

@@ -1,14 +1,14 @@
 /** Fixes that change one setting of a workload or of its Service. */
-import { parseSubject } from "../../../base/metrics/subject.js";
-import { valueAt } from "../../../base/units/plain-data.js";
-import { nameText } from "../../../base/words.js";
-import { TAINT_UNREACHABLE } from "../../../kube/api/well-known.js";
-import { manifestKey } from "../../manifests/edits.js";
-import { holdsData } from "../../manifests/replication.js";
-import { questionFor } from "../../safety.js";
-import { ifChanged, itemsAt, type Remedy, selectorOf, setMembers } from "../../workloads/remedy.js";
-import { fixOf } from "../fix.js";
-import { OWN_MANIFESTS, ofWorkload } from "../workloads.js";
+import { parseSubject } from "../../../base/metrics/subject.ts";
+import { valueAt } from "../../../base/units/plain-data.ts";
+import { nameText } from "../../../base/words.ts";
+import { TAINT_UNREACHABLE } from "../../../kube/api/well-known.ts";
+import { manifestKey } from "../../manifests/edits.ts";
+import { holdsData } from "../../manifests/replication.ts";
+import { questionFor } from "../../safety.ts";
+import { ifChanged, itemsAt, type Remedy, selectorOf, setMembers } from "../../workloads/remedy.ts";
+import { fixOf } from "../fix.ts";
+import { OWN_MANIFESTS, ofWorkload } from "../workloads.ts";
 
 /** The labels with which the StatefulSet controller tells its pods apart. */
 const POD_LABELS = ["statefulset.kubernetes.io/pod-name", "apps.kubernetes.io/pod-index"];

@@ -1,12 +1,12 @@
 /** Gives a store that has replicas, but nothing that promotes one, a manager that does. People must install it. */
-import { nameText } from "../../../base/words.js";
-import { ROLES } from "../../../cluster/applications/rules/model.js";
-import type { Edit } from "../../manifests/edits.js";
-import { itemsAt } from "../../workloads/remedy.js";
-import { itemOf } from "../data.js";
-import { type Change, fixOf, type Situation } from "../fix.js";
-import { ofEntry, type PlacedEntry } from "../placed-stores.js";
-import { ruleOf } from "../store.js";
+import { nameText } from "../../../base/words.ts";
+import { ROLES } from "../../../cluster/applications/rules/model.ts";
+import type { Edit } from "../../manifests/edits.ts";
+import { itemsAt } from "../../workloads/remedy.ts";
+import { itemOf } from "../data.ts";
+import { type Change, fixOf, type Situation } from "../fix.ts";
+import { ofEntry, type PlacedEntry } from "../placed-stores.ts";
+import { ruleOf } from "../store.ts";
 
 /** Patroni's default `ttl`, and about the time that it needs for a promotion. */
 const TIMES = { detection: "30s", promotion: "10s" } as const;

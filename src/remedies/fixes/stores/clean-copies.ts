@@ -7,17 +7,17 @@
  * For example, a damage is noticed after 10d, and the restore of a daily backup starts 30m later. That backup must be kept
  * for 11d 30m. The shortest usual retention that leaves a fifth to spare is 14d.
  */
-import type { CleanCopy, NoCleanCopy } from "../../../base/metrics/damage-facts.js";
-import { durationText } from "../../../base/units/duration-text.js";
-import { DAY, formatDuration, HOUR, MINUTE, type Micros } from "../../../base/units/time.js";
-import { nameText } from "../../../base/words.js";
-import { newestCleanCopy, newestFirst } from "../../../cluster/applications/rules/clean-copies.js";
-import type { ApplicationModel, BackupModel } from "../../../cluster/applications/rules/model.js";
-import { TIMES } from "../../../scenario/init/study/actors.js";
-import { durationUs } from "../../../scenario/scalars.js";
-import type { EditedFiles } from "../files.js";
-import { fixOf, type Proposal, type Situation } from "../fix.js";
-import { archiveEdits, backupField, pathOfCopy, pathOfStore, settingChange } from "./copy-settings.js";
+import type { CleanCopy, NoCleanCopy } from "../../../base/metrics/damage-facts.ts";
+import { durationText } from "../../../base/units/duration-text.ts";
+import { DAY, formatDuration, HOUR, MINUTE, type Micros } from "../../../base/units/time.ts";
+import { nameText } from "../../../base/words.ts";
+import { newestCleanCopy, newestFirst } from "../../../cluster/applications/rules/clean-copies.ts";
+import type { ApplicationModel, BackupModel } from "../../../cluster/applications/rules/model.ts";
+import { TIMES } from "../../../scenario/init/study/actors.ts";
+import { durationUs } from "../../../scenario/scalars.ts";
+import type { EditedFiles } from "../files.ts";
+import { fixOf, type Proposal, type Situation } from "../fix.ts";
+import { archiveEdits, backupField, pathOfCopy, pathOfStore, settingChange } from "./copy-settings.ts";
 import {
   canReplayLog,
   type DamagedStore,
@@ -26,7 +26,7 @@ import {
   LIMIT_FRACTION_MAX,
   ofDamage,
   restorableStore,
-} from "./damage.js";
+} from "./damage.ts";
 
 const RETENTIONS_US = [2, 7, 14, 30, 90, 365].map((days) => days * DAY);
 /** A replica keeps the log of its whole delay on its disk. Damage that is noticed later is a case for a backup. */

@@ -5,13 +5,13 @@
  * A setting that nothing states is a doubt, and writing a value for it would only give the convenient answer. People must
  * make that value true, so the change is then work by hand.
  */
-import type { CopySource } from "../../../base/metrics/damage-facts.js";
-import { DAY, formatDuration, HOUR, MINUTE, type Micros, SECOND } from "../../../base/units/time.js";
-import type { ApplicationModel } from "../../../cluster/applications/rules/model.js";
-import type { Field } from "../../../kube/read/field.js";
-import type { Mapping } from "../../../kube/read/operators/manifest.js";
-import type { YamlPath } from "../../../kube/read/yaml-document.js";
-import { matchesOf } from "../../../scenario/evidence/backups.js";
+import type { CopySource } from "../../../base/metrics/damage-facts.ts";
+import { DAY, formatDuration, HOUR, MINUTE, type Micros, SECOND } from "../../../base/units/time.ts";
+import type { ApplicationModel } from "../../../cluster/applications/rules/model.ts";
+import type { Field } from "../../../kube/read/field.ts";
+import type { Mapping } from "../../../kube/read/operators/manifest.ts";
+import type { YamlPath } from "../../../kube/read/yaml-document.ts";
+import { matchesOf } from "../../../scenario/evidence/backups.ts";
 import {
   BARMAN_PLUGIN,
   copiesShownFor,
@@ -19,14 +19,14 @@ import {
   type ShownCopies,
   type ShownSetting,
   SKIP_ARCHIVING,
-} from "../../../scenario/evidence/cloudnativepg-copies.js";
-import { textIn } from "../../../scenario/evidence/manifests.js";
-import { fullReference } from "../../../scenario/scalars.js";
-import { type Edit, keyOfManifest, type WrittenObject } from "../../manifests/edits.js";
-import { itemsAt, setMembers } from "../../workloads/remedy.js";
-import type { EditedFiles } from "../files.js";
-import type { Change } from "../fix.js";
-import { scenarioOnlyStep } from "../manual-steps.js";
+} from "../../../scenario/evidence/cloudnativepg-copies.ts";
+import { textIn } from "../../../scenario/evidence/manifests.ts";
+import { fullReference } from "../../../scenario/scalars.ts";
+import { type Edit, keyOfManifest, type WrittenObject } from "../../manifests/edits.ts";
+import { itemsAt, setMembers } from "../../workloads/remedy.ts";
+import type { EditedFiles } from "../files.ts";
+import type { Change } from "../fix.ts";
+import { scenarioOnlyStep } from "../manual-steps.ts";
 
 export interface CopySetting {
   readonly source: CopySource;

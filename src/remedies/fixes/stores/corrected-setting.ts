@@ -2,13 +2,13 @@
  * Simulates a store without the setting that harms it. That is work by hand, because a new value is rarely enough: queues must
  * be declared again, and a seal must be migrated.
  */
-import { listText, nameText } from "../../../base/words.js";
-import type { ApplicationModel } from "../../../cluster/applications/rules/model.js";
-import type { Model } from "../../../cluster/model/model.js";
-import { compile } from "../../../scenario/compile/compile.js";
-import type { EditedFiles } from "../files.js";
-import { type Change, fixOf, type Situation } from "../fix.js";
-import { ruleOf, storeIn } from "../store.js";
+import { listText, nameText } from "../../../base/words.ts";
+import type { ApplicationModel } from "../../../cluster/applications/rules/model.ts";
+import type { Model } from "../../../cluster/model/model.ts";
+import { compile } from "../../../scenario/compile/compile.ts";
+import type { EditedFiles } from "../files.ts";
+import { type Change, fixOf, type Situation } from "../fix.ts";
+import { ruleOf, storeIn } from "../store.ts";
 
 interface Correction {
   /** It matches the words in which scenario/applications/settings reports the setting. */

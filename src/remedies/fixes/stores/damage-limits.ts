@@ -4,12 +4,12 @@
  *
  * For example, the RTO is 1h, people decide in 30m, and a restore takes 45m. The decision would have to take less than 15m.
  */
-import { durationText } from "../../../base/units/duration-text.js";
-import { MINUTE } from "../../../base/units/time.js";
-import { nameText } from "../../../base/words.js";
-import { waitsForReplica } from "../../list/damage.js";
-import { fixOf } from "../fix.js";
-import { type DamagedStore, ofDamage } from "./damage.js";
+import { durationText } from "../../../base/units/duration-text.ts";
+import { MINUTE } from "../../../base/units/time.ts";
+import { nameText } from "../../../base/words.ts";
+import { waitsForReplica } from "../../list/damage.ts";
+import { fixOf } from "../fix.ts";
+import { type DamagedStore, ofDamage } from "./damage.ts";
 
 /** A need with a cause is about the outage, and one without is about the lost writes. */
 export const DAMAGE_LIMITS = fixOf(

@@ -1,19 +1,19 @@
 /** Collects what the fixes for damaged data know: the damage of a run, the store's copies in the edited files, and the objectives. */
-import { selects } from "../../../base/failures/failure-selectors.js";
-import type { CleanCopy, DamageFacts } from "../../../base/metrics/damage-facts.js";
-import { boundsAny } from "../../../base/objective-subjects.js";
-import { type Micros, SECOND } from "../../../base/units/time.js";
-import { newestFirst } from "../../../cluster/applications/rules/clean-copies.js";
-import type { ApplicationModel } from "../../../cluster/applications/rules/model.js";
-import { storeOf, storeRulesOf } from "../../../cluster/applications/rules/places.js";
-import { BUILT_IN_PROFILES } from "../../../scenario/applications/registry.js";
-import { classifyInScenario } from "../../../scenario/failure-classes.js";
-import { TIMES } from "../../../scenario/init/study/actors.js";
-import { durationUs } from "../../../scenario/scalars.js";
-import { worstDamage } from "../../list/damage.js";
-import type { EditedFiles } from "../files.js";
-import type { Proposal, Situation } from "../fix.js";
-import { ALERT_TIME } from "../runbooks/new-runbooks.js";
+import { selects } from "../../../base/failures/failure-selectors.ts";
+import type { CleanCopy, DamageFacts } from "../../../base/metrics/damage-facts.ts";
+import { boundsAny } from "../../../base/objective-subjects.ts";
+import { type Micros, SECOND } from "../../../base/units/time.ts";
+import { newestFirst } from "../../../cluster/applications/rules/clean-copies.ts";
+import type { ApplicationModel } from "../../../cluster/applications/rules/model.ts";
+import { storeOf, storeRulesOf } from "../../../cluster/applications/rules/places.ts";
+import { BUILT_IN_PROFILES } from "../../../scenario/applications/registry.ts";
+import { classifyInScenario } from "../../../scenario/failure-classes.ts";
+import { TIMES } from "../../../scenario/init/study/actors.ts";
+import { durationUs } from "../../../scenario/scalars.ts";
+import { worstDamage } from "../../list/damage.ts";
+import type { EditedFiles } from "../files.ts";
+import type { Proposal, Situation } from "../fix.ts";
+import { ALERT_TIME } from "../runbooks/new-runbooks.ts";
 
 /**
  * A fix uses only this fraction of a limit. For example, a backup protects its writes only once it has been taken and

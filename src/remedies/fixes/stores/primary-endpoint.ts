@@ -1,12 +1,12 @@
 /** Points the Service of an external store at its primary. The manifests do not show that name, so people must look it up. */
-import { parseNamespacedName, withNamespace } from "../../../base/metrics/subject.js";
-import { valueAt } from "../../../base/units/plain-data.js";
-import { nameText } from "../../../base/words.js";
-import { managedEndpointOf } from "../../../kube/read/managed-endpoints.js";
-import { manifestKey } from "../../manifests/edits.js";
-import { setMembers } from "../../workloads/remedy.js";
-import { fixOf } from "../fix.js";
-import { ofEntry } from "../placed-stores.js";
+import { parseNamespacedName, withNamespace } from "../../../base/metrics/subject.ts";
+import { valueAt } from "../../../base/units/plain-data.ts";
+import { nameText } from "../../../base/words.ts";
+import { managedEndpointOf } from "../../../kube/read/managed-endpoints.ts";
+import { manifestKey } from "../../manifests/edits.ts";
+import { setMembers } from "../../workloads/remedy.ts";
+import { fixOf } from "../fix.ts";
+import { ofEntry } from "../placed-stores.ts";
 
 const STAND_IN = "primary-endpoint.invalid";
 

@@ -1,17 +1,17 @@
 /** Whether the pods found nodes, how long they waited, and how much of the cluster they used. */
 
-import type { ScenarioResults } from "../../../assessment/scenario-results.js";
-import { METRICS } from "../../../base/metrics/metric-table.js";
-import { amountText } from "../../../base/metrics/metric-text.js";
-import { pendingReasonSet } from "../../../base/metrics/pending-reasons.js";
-import type { QueueRow } from "../../../base/metrics/queues.js";
-import { reasonsOfCondition } from "../../../base/metrics/reasons-from-messages.js";
-import { SECOND } from "../../../base/units/time.js";
-import { boundsText, countText, nameText } from "../../../base/words.js";
-import { shortReason } from "../../playback/map-data.js";
-import { type PolicyResults, runValueText } from "../spread.js";
-import type { Spread } from "../types.js";
-import { type Fact, type FactSources, type HighlightRow, rowsFact, titleFor } from "./fact.js";
+import type { ScenarioResults } from "../../../assessment/scenario-results.ts";
+import { METRICS } from "../../../base/metrics/metric-table.ts";
+import { amountText } from "../../../base/metrics/metric-text.ts";
+import { pendingReasonSet } from "../../../base/metrics/pending-reasons.ts";
+import type { QueueRow } from "../../../base/metrics/queues.ts";
+import { reasonsOfCondition } from "../../../base/metrics/reasons-from-messages.ts";
+import { SECOND } from "../../../base/units/time.ts";
+import { boundsText, countText, nameText } from "../../../base/words.ts";
+import { shortReason } from "../../playback/map-data.ts";
+import { type PolicyResults, runValueText } from "../spread.ts";
+import type { Spread } from "../types.ts";
+import { type Fact, type FactSources, type HighlightRow, rowsFact, titleFor } from "./fact.ts";
 
 /** A scenario without Services is about the placement of its pods. */
 export function placementFacts({ input, results, services }: FactSources): Fact[] {

@@ -5,19 +5,19 @@ import {
   isLastingObstacle,
   isObstacle,
   START_OBSTACLES,
-} from "../../../assessment/judgement/run-conditions.js";
+} from "../../../assessment/judgement/run-conditions.ts";
 import {
   type ConditionName,
   type ConditionRow,
   isUnfinishedDrain,
-} from "../../../base/metrics/conditions.js";
-import { isWithoutQuorum } from "../../../base/metrics/outage-ends.js";
-import { secondsText } from "../../../base/units/duration-text.js";
-import { SECOND } from "../../../base/units/time.js";
-import { capitalised, inClustersText, listText, nameText } from "../../../base/words.js";
-import { type DescribedCondition, describedConditions } from "../../condition-sentences.js";
-import { incidentSentence, incidentsOf } from "../../incidents.js";
-import type { Spread } from "../types.js";
+} from "../../../base/metrics/conditions.ts";
+import { isWithoutQuorum } from "../../../base/metrics/outage-ends.ts";
+import { secondsText } from "../../../base/units/duration-text.ts";
+import { SECOND } from "../../../base/units/time.ts";
+import { capitalised, inClustersText, listText, nameText } from "../../../base/words.ts";
+import { type DescribedCondition, describedConditions } from "../../condition-sentences.ts";
+import { incidentSentence, incidentsOf } from "../../incidents.ts";
+import type { Spread } from "../types.ts";
 import {
   durationNumber,
   type Fact,
@@ -25,8 +25,8 @@ import {
   type FactSources,
   outcomeIn,
   worstNumber,
-} from "./fact.js";
-import { explainerFor } from "./states.js";
+} from "./fact.ts";
+import { explainerFor } from "./states.ts";
 
 interface Topic {
   matches(row: ConditionRow, sources: FactSources): boolean;

@@ -1,17 +1,17 @@
 /** The loss of acknowledged writes, if the scenario measures it. */
 
-import { isNoCleanCopy } from "../../../base/metrics/damage-facts.js";
-import { amountText } from "../../../base/metrics/metric-text.js";
-import type { RunValue } from "../../../base/metrics/replication.js";
-import { parseSubject } from "../../../base/metrics/subject.js";
-import { inClustersText, nameText } from "../../../base/words.js";
-import { DATA_METRICS } from "../../../experiments/runner/objectives.js";
-import { clustersWithLoss, damageRowOf, hasLostData } from "../../../outages/data-losses.js";
-import { lossOf, storeThatLost } from "../../../remedies/list/losses.js";
-import { textOf } from "../../../remedies/list/remedy.js";
-import { cleanCopySentences } from "../../damage-text.js";
-import type { PolicyResults } from "../spread.js";
-import { type Fact, type FactNumber, type FactSources, worstNumber } from "./fact.js";
+import { isNoCleanCopy } from "../../../base/metrics/damage-facts.ts";
+import { amountText } from "../../../base/metrics/metric-text.ts";
+import type { RunValue } from "../../../base/metrics/replication.ts";
+import { parseSubject } from "../../../base/metrics/subject.ts";
+import { inClustersText, nameText } from "../../../base/words.ts";
+import { DATA_METRICS } from "../../../experiments/runner/objectives.ts";
+import { clustersWithLoss, damageRowOf, hasLostData } from "../../../outages/data-losses.ts";
+import { lossOf, storeThatLost } from "../../../remedies/list/losses.ts";
+import { textOf } from "../../../remedies/list/remedy.ts";
+import { cleanCopySentences } from "../../damage-text.ts";
+import type { PolicyResults } from "../spread.ts";
+import { type Fact, type FactNumber, type FactSources, worstNumber } from "./fact.ts";
 
 export function dataFacts(sources: FactSources): Fact[] {
   const { input, results, recovery } = sources;

@@ -1,16 +1,16 @@
 /** What was still in the way when a missed bound on a recovery time ran out. */
 
-import { isMissed } from "../../../assessment/judgement/judge.js";
-import type { FailureRow } from "../../../base/metrics/replication.js";
-import { durationText } from "../../../base/units/duration-text.js";
-import { type Micros, SECOND } from "../../../base/units/time.js";
-import { capitalised, nameText, subjectText } from "../../../base/words.js";
-import { capacityExpiry, type Expiry, rtoExpiry } from "../../../outages/diagnosis/expiry.js";
-import { adviceForLatePods } from "../../../remedies/list/list.js";
-import { causeText, chainText } from "../../phrases/roots.js";
-import { STAGE_ENDS } from "../../phrases/stages.js";
-import { worstVerdict } from "../objectives.js";
-import type { Fact, FactSources } from "./fact.js";
+import { isMissed } from "../../../assessment/judgement/judge.ts";
+import type { FailureRow } from "../../../base/metrics/replication.ts";
+import { durationText } from "../../../base/units/duration-text.ts";
+import { type Micros, SECOND } from "../../../base/units/time.ts";
+import { capitalised, nameText, subjectText } from "../../../base/words.ts";
+import { capacityExpiry, type Expiry, rtoExpiry } from "../../../outages/diagnosis/expiry.ts";
+import { adviceForLatePods } from "../../../remedies/list/list.ts";
+import { causeText, chainText } from "../../phrases/roots.ts";
+import { STAGE_ENDS } from "../../phrases/stages.ts";
+import { worstVerdict } from "../objectives.ts";
+import type { Fact, FactSources } from "./fact.ts";
 
 const BOUNDS = [
   {

@@ -1,18 +1,18 @@
 /** A fact is one thing that a summary can say about the runs of a policy. */
 
-import type { ReleasedReasonKind } from "../../../assessment/released-reasons.js";
-import type { ScenarioResults } from "../../../assessment/scenario-results.js";
-import type { ConditionName } from "../../../base/metrics/conditions.js";
-import { secondsText } from "../../../base/units/duration-text.js";
-import type { FailureOutcome, RecoveryTable, RecoveryTime } from "../../../outages/types.js";
-import type { RankedCause } from "../../causes.js";
-import type { Health, LargeNumber } from "../../data/report.js";
-import type { StageGroup } from "../../data/timeline-types.js";
-import type { Selection } from "../../playback/selection.js";
-import { lastingText } from "../../recovery-text.js";
-import type { ExplainedState } from "../../states.js";
-import { type PolicyResults, runValueText } from "../spread.js";
-import type { KeyNumber, ServiceRow, Spread } from "../types.js";
+import type { ReleasedReasonKind } from "../../../assessment/released-reasons.ts";
+import type { ScenarioResults } from "../../../assessment/scenario-results.ts";
+import type { ConditionName } from "../../../base/metrics/conditions.ts";
+import { secondsText } from "../../../base/units/duration-text.ts";
+import type { FailureOutcome, RecoveryTable, RecoveryTime } from "../../../outages/types.ts";
+import type { RankedCause } from "../../causes.ts";
+import type { Health, LargeNumber } from "../../data/report.ts";
+import type { StageGroup } from "../../data/timeline-types.ts";
+import type { Selection } from "../../playback/selection.ts";
+import { lastingText } from "../../recovery-text.ts";
+import type { ExplainedState } from "../../states.ts";
+import { type PolicyResults, runValueText } from "../spread.ts";
+import type { KeyNumber, ServiceRow, Spread } from "../types.ts";
 
 /**
  * From the highest rank to the lowest:

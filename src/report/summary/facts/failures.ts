@@ -1,15 +1,15 @@
 /** What the recovery table says about the failures as a whole. */
 
-import { isWithoutQuorum } from "../../../base/metrics/outage-ends.js";
-import { secondsText } from "../../../base/units/duration-text.js";
-import { capitalised, inClustersText, listText, nameText } from "../../../base/words.js";
-import { wasStarting } from "../../../outages/recovery-time.js";
-import type { FailureOutcome } from "../../../outages/types.js";
-import { failureCount } from "../../failure-groups.js";
-import { type Incident, incidentSentence, incidentsOf } from "../../incidents.js";
-import { sharedText } from "../../recovery-text.js";
-import type { Sentence } from "../prose.js";
-import { type Fact, type FactSources, outcomeIn } from "./fact.js";
+import { isWithoutQuorum } from "../../../base/metrics/outage-ends.ts";
+import { secondsText } from "../../../base/units/duration-text.ts";
+import { capitalised, inClustersText, listText, nameText } from "../../../base/words.ts";
+import { wasStarting } from "../../../outages/recovery-time.ts";
+import type { FailureOutcome } from "../../../outages/types.ts";
+import { failureCount } from "../../failure-groups.ts";
+import { type Incident, incidentSentence, incidentsOf } from "../../incidents.ts";
+import { sharedText } from "../../recovery-text.ts";
+import type { Sentence } from "../prose.ts";
+import { type Fact, type FactSources, outcomeIn } from "./fact.ts";
 
 /** A failure that meets a Service that is already down tests nothing, so this comes before any other result. */
 export function alreadyDownFacts({ input, results, recovery }: FactSources): Fact[] {

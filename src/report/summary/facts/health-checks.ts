@@ -1,9 +1,9 @@
 /** Explains an outage that is longer than the health checks and the TTL of a DNS name add up to. */
-import { durationText } from "../../../base/units/duration-text.js";
-import { nameText } from "../../../base/words.js";
-import { soonerHealthyCentre } from "../../../remedies/list/causes.js";
-import { textOf } from "../../../remedies/list/remedy.js";
-import { type Fact, type FactSources, outcomeIn } from "./fact.js";
+import { durationText } from "../../../base/units/duration-text.ts";
+import { nameText } from "../../../base/words.ts";
+import { soonerHealthyCentre } from "../../../remedies/list/causes.ts";
+import { textOf } from "../../../remedies/list/remedy.ts";
+import { type Fact, type FactSources, outcomeIn } from "./fact.ts";
 
 /** A wait that explains a smaller fraction of the failed requests is not worth a sentence. */
 const FAILED_MIN = 0.05;

@@ -1,14 +1,14 @@
 /** Which isolation rules held. */
 
-import { keptMinimum, ruleRows } from "../../../assessment/judgement/isolation.js";
-import { present } from "../../../base/assert.js";
-import { qualifiedName } from "../../../base/metrics/subject.js";
-import { counted } from "../../../base/text-table.js";
-import { durationText } from "../../../base/units/duration-text.js";
-import { listText, nameText } from "../../../base/words.js";
-import type { Health } from "../../data/report.js";
-import { type PolicyResults, runValueText } from "../spread.js";
-import { type Fact, type FactSources, rowsFact, titleFor } from "./fact.js";
+import { keptMinimum, ruleRows } from "../../../assessment/judgement/isolation.ts";
+import { present } from "../../../base/assert.ts";
+import { qualifiedName } from "../../../base/metrics/subject.ts";
+import { counted } from "../../../base/text-table.ts";
+import { durationText } from "../../../base/units/duration-text.ts";
+import { listText, nameText } from "../../../base/words.ts";
+import type { Health } from "../../data/report.ts";
+import { type PolicyResults, runValueText } from "../spread.ts";
+import { type Fact, type FactSources, rowsFact, titleFor } from "./fact.ts";
 
 const RULES_MAX = 12;
 

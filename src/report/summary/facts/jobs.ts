@@ -1,14 +1,14 @@
 /** How many Jobs completed. A Job that failed is a condition. */
 
-import { userWaits } from "../../../assessment/choice/policies/user-waits.js";
-import { LOG_METRICS } from "../../../base/metrics/job-metrics.js";
-import { amountText } from "../../../base/metrics/metric-text.js";
-import { boundsText, capitalised, listText, nameText, subjectText } from "../../../base/words.js";
-import { hasExactValue } from "../../../experiments/statistics/ranking.js";
-import { incidentSentence, incidentsOf } from "../../incidents.js";
-import { EXACT_SENTENCES } from "../ranking-text.js";
-import { type PolicyResults, runValueText, waitText } from "../spread.js";
-import type { Fact, FactSources } from "./fact.js";
+import { userWaits } from "../../../assessment/choice/policies/user-waits.ts";
+import { LOG_METRICS } from "../../../base/metrics/job-metrics.ts";
+import { amountText } from "../../../base/metrics/metric-text.ts";
+import { boundsText, capitalised, listText, nameText, subjectText } from "../../../base/words.ts";
+import { hasExactValue } from "../../../experiments/statistics/ranking.ts";
+import { incidentSentence, incidentsOf } from "../../incidents.ts";
+import { EXACT_SENTENCES } from "../ranking-text.ts";
+import { type PolicyResults, runValueText, waitText } from "../spread.ts";
+import type { Fact, FactSources } from "./fact.ts";
 
 /** Leads with the waits if the workload is a log of jobs. A comparison has them in its table. */
 export function jobLogFacts(sources: FactSources): Fact[] {

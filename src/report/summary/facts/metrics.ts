@@ -1,23 +1,23 @@
 /** The facts that are metrics: those that the scenario asks for, and those that suit it. */
 
-import type { ObjectiveMeasurement } from "../../../assessment/judgement/judge.js";
-import { isMissed } from "../../../assessment/judgement/judge.js";
-import { importantStoreFirst } from "../../../assessment/judgement/recovery-order.js";
-import { REQUEST_METRICS } from "../../../assessment/judgement/requirements.js";
-import { areObjectivesAssumed, resultsUnder } from "../../../assessment/scenario-results.js";
-import { LOG_METRICS } from "../../../base/metrics/job-metrics.js";
-import { METRICS } from "../../../base/metrics/metric-table.js";
-import { boundText, shortBoundText } from "../../../base/metrics/metric-text.js";
-import type { MetricRef } from "../../../base/metrics/ranking.js";
-import { durationText } from "../../../base/units/duration-text.js";
-import { DAY } from "../../../base/units/time.js";
-import { ninesText } from "../../../base/words.js";
-import { DATA_METRICS } from "../../../experiments/runner/objectives.js";
-import { measuredText } from "../../recovery-text.js";
-import { objectiveHealth, worstVerdict } from "../objectives.js";
-import { isHarmed } from "../services.js";
-import { metricPhrase, metricTitle, metricTitleParts, PolicyResults, runValueText } from "../spread.js";
-import type { KeyNumber, Spread } from "../types.js";
+import type { ObjectiveMeasurement } from "../../../assessment/judgement/judge.ts";
+import { isMissed } from "../../../assessment/judgement/judge.ts";
+import { importantStoreFirst } from "../../../assessment/judgement/recovery-order.ts";
+import { REQUEST_METRICS } from "../../../assessment/judgement/requirements.ts";
+import { areObjectivesAssumed, resultsUnder } from "../../../assessment/scenario-results.ts";
+import { LOG_METRICS } from "../../../base/metrics/job-metrics.ts";
+import { METRICS } from "../../../base/metrics/metric-table.ts";
+import { boundText, shortBoundText } from "../../../base/metrics/metric-text.ts";
+import type { MetricRef } from "../../../base/metrics/ranking.ts";
+import { durationText } from "../../../base/units/duration-text.ts";
+import { DAY } from "../../../base/units/time.ts";
+import { ninesText } from "../../../base/words.ts";
+import { DATA_METRICS } from "../../../experiments/runner/objectives.ts";
+import { measuredText } from "../../recovery-text.ts";
+import { objectiveHealth, worstVerdict } from "../objectives.ts";
+import { isHarmed } from "../services.ts";
+import { metricPhrase, metricTitle, metricTitleParts, PolicyResults, runValueText } from "../spread.ts";
+import type { KeyNumber, Spread } from "../types.ts";
 import {
   durationNumber,
   type Fact,
@@ -27,9 +27,9 @@ import {
   outcomeIn,
   type Severity,
   worstNumber,
-} from "./fact.js";
-import { isJobLog } from "./jobs.js";
-import { replicaRecovery } from "./recovery.js";
+} from "./fact.ts";
+import { isJobLog } from "./jobs.ts";
+import { replicaRecovery } from "./recovery.ts";
 
 export function askedMetricFacts(sources: FactSources): Fact[] {
   const [primary] = sources.input.declaredMetrics ?? [];

@@ -1,7 +1,7 @@
 /** Which rule made Kueue preempt the Workloads of a ClusterQueue. */
-import type { PreemptionReason } from "../../../base/metrics/queues.js";
-import { rangeText } from "../../../base/words.js";
-import type { Fact, FactSources } from "./fact.js";
+import type { PreemptionReason } from "../../../base/metrics/queues.ts";
+import { rangeText } from "../../../base/words.ts";
+import type { Fact, FactSources } from "./fact.ts";
 
 /** `by` is the ClusterQueue of the Workload that took the quota. Its spec has the named field. */
 const RULES: Readonly<Record<PreemptionReason, (by: string) => string>> = {

@@ -1,17 +1,17 @@
 /** How the workloads got their replicas back, and which stages of a recovery took the time. */
-import { amountText } from "../../../base/metrics/metric-text.js";
-import { CAPACITY_STAGES } from "../../../base/metrics/recovery-breakdown.js";
-import { worseFirst } from "../../../base/metrics/run-values.js";
-import { durationText } from "../../../base/units/duration-text.js";
-import { SECOND } from "../../../base/units/time.js";
-import { listText, nameText, subjectText } from "../../../base/words.js";
-import { workloadKindOfSubject } from "../../../kube/rules/workload-kinds.js";
-import { breakdownsOf } from "../../data/run-breakdowns.js";
-import { sentenceFrom } from "../prose.js";
-import { isHarmed } from "../services.js";
-import { type PolicyResults, runValueText } from "../spread.js";
-import type { Spread } from "../types.js";
-import { type Fact, type FactSources, type HighlightRow, rowsFact, type Severity, titleFor } from "./fact.js";
+import { amountText } from "../../../base/metrics/metric-text.ts";
+import { CAPACITY_STAGES } from "../../../base/metrics/recovery-breakdown.ts";
+import { worseFirst } from "../../../base/metrics/run-values.ts";
+import { durationText } from "../../../base/units/duration-text.ts";
+import { SECOND } from "../../../base/units/time.ts";
+import { listText, nameText, subjectText } from "../../../base/words.ts";
+import { workloadKindOfSubject } from "../../../kube/rules/workload-kinds.ts";
+import { breakdownsOf } from "../../data/run-breakdowns.ts";
+import { sentenceFrom } from "../prose.ts";
+import { isHarmed } from "../services.ts";
+import { type PolicyResults, runValueText } from "../spread.ts";
+import type { Spread } from "../types.ts";
+import { type Fact, type FactSources, type HighlightRow, rowsFact, type Severity, titleFor } from "./fact.ts";
 
 export function replicaFacts(sources: FactSources): Fact[] {
   const { results } = sources;

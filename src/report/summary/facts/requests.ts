@@ -1,15 +1,15 @@
 /** What happened to the requests. */
-import { qualifiedName } from "../../../base/metrics/subject.js";
-import { durationText } from "../../../base/units/duration-text.js";
-import { SECOND } from "../../../base/units/time.js";
-import { nameText } from "../../../base/words.js";
-import { rankCauses } from "../../causes.js";
-import { harmSentences } from "../harm.js";
-import { noHarmHeadline } from "../headline.js";
-import { decidingCauses } from "../prose.js";
-import { isHarmed, isUnrecovered, serviceState } from "../services.js";
-import { type PolicyResults, runValueText } from "../spread.js";
-import type { ServiceRow } from "../types.js";
+import { qualifiedName } from "../../../base/metrics/subject.ts";
+import { durationText } from "../../../base/units/duration-text.ts";
+import { SECOND } from "../../../base/units/time.ts";
+import { nameText } from "../../../base/words.ts";
+import { rankCauses } from "../../causes.ts";
+import { harmSentences } from "../harm.ts";
+import { noHarmHeadline } from "../headline.ts";
+import { decidingCauses } from "../prose.ts";
+import { isHarmed, isUnrecovered, serviceState } from "../services.ts";
+import { type PolicyResults, runValueText } from "../spread.ts";
+import type { ServiceRow } from "../types.ts";
 import {
   durationNumber,
   type Fact,
@@ -21,8 +21,8 @@ import {
   type Severity,
   titleFor,
   worstNumber,
-} from "./fact.js";
-import { askedMetrics } from "./metrics.js";
+} from "./fact.ts";
+import { askedMetrics } from "./metrics.ts";
 
 export function requestFacts(sources: FactSources): Fact[] {
   const { results, services } = sources;

@@ -1,7 +1,7 @@
 /** How much slower writes are while traffic is rerouted around a failed link. */
-import { amountText } from "../../../base/metrics/metric-text.js";
-import { listText, nameText } from "../../../base/words.js";
-import type { Fact, FactSources } from "./fact.js";
+import { amountText } from "../../../base/metrics/metric-text.ts";
+import { listText, nameText } from "../../../base/words.ts";
+import type { Fact, FactSources } from "./fact.ts";
 
 /** A smaller increase of the latency can be the noise of its measurement. */
 const SLOWER_MIN = 1.2;

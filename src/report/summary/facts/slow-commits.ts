@@ -1,8 +1,8 @@
 /** How much slower commits are on a degraded link, which no other fact shows while the requests still succeed. */
-import { durationText } from "../../../base/units/duration-text.js";
-import { SECOND } from "../../../base/units/time.js";
-import { nameText } from "../../../base/words.js";
-import type { Fact, FactSources } from "./fact.js";
+import { durationText } from "../../../base/units/duration-text.ts";
+import { SECOND } from "../../../base/units/time.ts";
+import { nameText } from "../../../base/words.ts";
+import type { Fact, FactSources } from "./fact.ts";
 
 /** A longer mean comes from stalls that a failover or the repair may have cut short. */
 const STATED_MAX_US = 5 * SECOND;

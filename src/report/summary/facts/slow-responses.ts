@@ -1,7 +1,7 @@
 /** The overload of a Service whose users have no timeout. */
-import { overloadsIn } from "../../../assessment/judgement/run-reasons.js";
-import { reasonSentence } from "../reason-text.js";
-import type { Fact, FactSources } from "./fact.js";
+import { overloadsIn } from "../../../assessment/judgement/run-reasons.ts";
+import { reasonSentence } from "../reason-text.ts";
+import type { Fact, FactSources } from "./fact.ts";
 
 export function slowResponseFacts({ input, results }: FactSources): Fact[] {
   const [slowest] = overloadsIn(results.runs, input.trialFacts);

@@ -1,14 +1,14 @@
 /** The diagnoses of the bad states. States that have the same root share one. */
 
-import { isMissed } from "../../../assessment/judgement/judge.js";
-import { isPending, ownerOf } from "../../../base/metrics/bad-states.js";
-import type { ConditionRow } from "../../../base/metrics/conditions.js";
-import { parseSubject } from "../../../base/metrics/subject.js";
-import { listText, subjectText } from "../../../base/words.js";
-import { type ConditionGroup, conditionGroups } from "../../condition-groups.js";
-import { adviceSentences, type ExplainedState, explainStates, isSelfExplanatory } from "../../states.js";
-import { mainCauses } from "../prose.js";
-import type { Fact, FactSources } from "./fact.js";
+import { isMissed } from "../../../assessment/judgement/judge.ts";
+import { isPending, ownerOf } from "../../../base/metrics/bad-states.ts";
+import type { ConditionRow } from "../../../base/metrics/conditions.ts";
+import { parseSubject } from "../../../base/metrics/subject.ts";
+import { listText, subjectText } from "../../../base/words.ts";
+import { type ConditionGroup, conditionGroups } from "../../condition-groups.ts";
+import { adviceSentences, type ExplainedState, explainStates, isSelfExplanatory } from "../../states.ts";
+import { mainCauses } from "../prose.ts";
+import type { Fact, FactSources } from "./fact.ts";
 
 /** Returns the explanation of the first row of a group, if that is a bad state. */
 export function explainerFor({

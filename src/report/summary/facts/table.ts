@@ -1,31 +1,31 @@
 /** Ranks everything that can be said about the runs of a policy. Every output takes the first few facts. */
 
-import { REASONS } from "../../../assessment/judgement/reasons.js";
-import { currentKindOf } from "../../../assessment/released-reasons.js";
-import { capacityFacts, placementFacts } from "./capacity.js";
-import { conditionFacts, controlPlaneFacts, drainFacts, missedTargetFacts } from "./conditions.js";
-import { dataFacts } from "./data.js";
-import { expiryFacts } from "./expiry.js";
-import { type Fact, type FactSources, SEVERITIES } from "./fact.js";
-import { alreadyDownFacts, manualActionFacts, pendingRunbookFacts } from "./failures.js";
-import { allUnhealthyFacts } from "./health-checks.js";
-import { brokenRuleFacts, isolationFacts } from "./isolation.js";
-import { interruptedJobFacts, jobFacts, jobLogFacts } from "./jobs.js";
+import { REASONS } from "../../../assessment/judgement/reasons.ts";
+import { currentKindOf } from "../../../assessment/released-reasons.ts";
+import { capacityFacts, placementFacts } from "./capacity.ts";
+import { conditionFacts, controlPlaneFacts, drainFacts, missedTargetFacts } from "./conditions.ts";
+import { dataFacts } from "./data.ts";
+import { expiryFacts } from "./expiry.ts";
+import { type Fact, type FactSources, SEVERITIES } from "./fact.ts";
+import { alreadyDownFacts, manualActionFacts, pendingRunbookFacts } from "./failures.ts";
+import { allUnhealthyFacts } from "./health-checks.ts";
+import { brokenRuleFacts, isolationFacts } from "./isolation.ts";
+import { interruptedJobFacts, jobFacts, jobLogFacts } from "./jobs.ts";
 import {
   askedMetricFacts,
   furtherMetricFacts,
   generalMetricFacts,
   ninesFacts,
   usualMetricFacts,
-} from "./metrics.js";
-import { preemptionFacts } from "./queues.js";
-import { recoveryStageFacts, replicaFacts } from "./recovery.js";
-import { entryPointFacts, requestFacts, serviceFacts } from "./requests.js";
-import { reroutingFacts } from "./rerouting.js";
-import { slowCommitFacts } from "./slow-commits.js";
-import { slowResponseFacts } from "./slow-responses.js";
-import { neverScheduledFacts, stateFacts } from "./states.js";
-import { underEachFailure } from "./under-each-failure.js";
+} from "./metrics.ts";
+import { preemptionFacts } from "./queues.ts";
+import { recoveryStageFacts, replicaFacts } from "./recovery.ts";
+import { entryPointFacts, requestFacts, serviceFacts } from "./requests.ts";
+import { reroutingFacts } from "./rerouting.ts";
+import { slowCommitFacts } from "./slow-commits.ts";
+import { slowResponseFacts } from "./slow-responses.ts";
+import { neverScheduledFacts, stateFacts } from "./states.ts";
+import { underEachFailure } from "./under-each-failure.ts";
 
 /** Among facts of equal severity, those of an earlier line rank higher. */
 const FACT_KINDS = {

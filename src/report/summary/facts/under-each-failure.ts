@@ -1,6 +1,6 @@
 /** Keeps the facts of failures that take turns apart: each is found in the runs of one failure, and names it. */
-import { listText } from "../../../base/words.js";
-import { type Fact, type FactSources, SEVERITIES } from "./fact.js";
+import { listText } from "../../../base/words.ts";
+import { type Fact, type FactSources, SEVERITIES } from "./fact.ts";
 
 type FactFinder = (sources: FactSources) => Fact[];
 

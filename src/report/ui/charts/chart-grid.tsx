@@ -1,13 +1,13 @@
 import type { ComponentChildren, JSX } from "preact";
-import type { AnyChart } from "../../data/chart-types.js";
-import { Difference } from "./difference.js";
-import { DistributionChart } from "./distribution.js";
-import { GanttChart } from "./gantt.js";
-import { HeatMap } from "./heat-map.js";
-import { RankedChart } from "./ranked.js";
-import { ResponseChart } from "./response.js";
-import { TornadoChart } from "./tornado.js";
-import { TradeOffChart } from "./trade-off.js";
+import type { AnyChart } from "../../data/chart-types.ts";
+import { Difference } from "./difference.tsx";
+import { DistributionChart } from "./distribution.tsx";
+import { GanttChart } from "./gantt.tsx";
+import { HeatMap } from "./heat-map.tsx";
+import { RankedChart } from "./ranked.tsx";
+import { ResponseChart } from "./response.tsx";
+import { TornadoChart } from "./tornado.tsx";
+import { TradeOffChart } from "./trade-off.tsx";
 
 interface ChartGridProps {
   readonly charts: readonly AnyChart[];

@@ -1,13 +1,13 @@
 /** Shows two variants as before, after and difference. */
 import "./difference.css";
-import { differenceTable } from "../../data/chart-tables.js";
-import { differenceText, meanText, NO_VALUE, spreadNote } from "../../data/chart-text.js";
-import type { DifferenceData, DifferenceRow, Estimate } from "../../data/chart-types.js";
-import { Badge } from "../common/badge.js";
-import { Card } from "../common/page.js";
-import { type Column, DataTable } from "../common/table.js";
-import { CsvButton } from "./frame.js";
-import { OUTCOME_HEALTH } from "./marks.js";
+import { differenceTable } from "../../data/chart-tables.ts";
+import { differenceText, meanText, NO_VALUE, spreadNote } from "../../data/chart-text.ts";
+import type { DifferenceData, DifferenceRow, Estimate } from "../../data/chart-types.ts";
+import { Badge } from "../common/badge.tsx";
+import { Card } from "../common/page.tsx";
+import { type Column, DataTable } from "../common/table.tsx";
+import { CsvButton } from "./frame.tsx";
+import { OUTCOME_HEALTH } from "./marks.tsx";
 
 interface DifferenceProps {
   readonly data: DifferenceData;

@@ -1,12 +1,12 @@
 /** Draws the cumulative distribution of waits under each policy, on a logarithmic axis. */
 import { useState } from "preact/hooks";
-import { amountText, percentText, valueText } from "../../../base/metrics/metric-text.js";
-import { axisOf, scaleOf } from "../../data/chart-axis.js";
-import { distributionTable } from "../../data/chart-tables.js";
-import type { DistributionChartData, DistributionCurve, DistributionGroup } from "../../data/chart-types.js";
-import { Select } from "../common/controls.js";
-import { ChartFrame, tip } from "./frame.js";
-import { Grid, legendOf, SERIES_COLOURS } from "./marks.js";
+import { amountText, percentText, valueText } from "../../../base/metrics/metric-text.ts";
+import { axisOf, scaleOf } from "../../data/chart-axis.ts";
+import { distributionTable } from "../../data/chart-tables.ts";
+import type { DistributionChartData, DistributionCurve, DistributionGroup } from "../../data/chart-types.ts";
+import { Select } from "../common/controls.tsx";
+import { ChartFrame, tip } from "./frame.tsx";
+import { Grid, legendOf, SERIES_COLOURS } from "./marks.tsx";
 
 const PLOT_HEIGHT = 170;
 const LEFT = 48;

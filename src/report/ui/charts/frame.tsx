@@ -2,15 +2,15 @@
 import "./charts.css";
 import { type ComponentChildren, createContext } from "preact";
 import { useContext, useLayoutEffect, useMemo, useState } from "preact/hooks";
-import type { ChartTable } from "../../data/chart-tables.js";
-import type { Chart } from "../../data/chart-types.js";
-import { type CsvCell, csvText } from "../../data/csv.js";
-import { Button, Tooltip } from "../common/controls.js";
-import { download } from "../common/download.js";
-import { Card } from "../common/page.js";
-import { DataTable } from "../common/table.js";
-import { useSize } from "../common/use-size.js";
-import { svgFileText } from "./svg-file.js";
+import type { ChartTable } from "../../data/chart-tables.ts";
+import type { Chart } from "../../data/chart-types.ts";
+import { type CsvCell, csvText } from "../../data/csv.ts";
+import { Button, Tooltip } from "../common/controls.tsx";
+import { download } from "../common/download.ts";
+import { Card } from "../common/page.tsx";
+import { DataTable } from "../common/table.tsx";
+import { useSize } from "../common/use-size.ts";
+import { svgFileText } from "./svg-file.ts";
 
 interface ChartFrameProps {
   readonly chart: Chart;

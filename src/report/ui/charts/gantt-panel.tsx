@@ -1,13 +1,13 @@
 /** Draws one policy of the Gantt chart. The bars of a colour are one path, because there can be 100,000 of them. */
-import { amountText, valueText } from "../../../base/metrics/metric-text.js";
-import { capitalised, countText } from "../../../base/words.js";
-import { scaleOf } from "../../data/chart-axis.js";
-import type { GanttChartData, GanttJob } from "../../data/chart-types.js";
-import { attemptsOf, type GanttBar, type GanttPanel } from "../../data/gantt-layout.js";
-import { secondsAt, type TimeScale, timeText, timeTicks } from "../timeline/axis.js";
-import { tip } from "./frame.js";
-import { Grid } from "./marks.js";
-import { fittedText } from "./text.js";
+import { amountText, valueText } from "../../../base/metrics/metric-text.ts";
+import { capitalised, countText } from "../../../base/words.ts";
+import { scaleOf } from "../../data/chart-axis.ts";
+import type { GanttChartData, GanttJob } from "../../data/chart-types.ts";
+import { attemptsOf, type GanttBar, type GanttPanel } from "../../data/gantt-layout.ts";
+import { secondsAt, type TimeScale, timeText, timeTicks } from "../timeline/axis.ts";
+import { tip } from "./frame.tsx";
+import { Grid } from "./marks.tsx";
+import { fittedText } from "./text.ts";
 
 export interface GanttView {
   readonly scale: TimeScale;

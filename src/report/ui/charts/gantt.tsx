@@ -1,16 +1,16 @@
 /** Draws the jobs of each policy on their nodes, with one time axis that the reader can zoom. */
 import { useMemo, useState } from "preact/hooks";
-import { amountText } from "../../../base/metrics/metric-text.js";
-import { countText } from "../../../base/words.js";
-import type { GanttChartData } from "../../data/chart-types.js";
-import { ganttLayout } from "../../data/gantt-layout.js";
-import type { TimeRange } from "../../data/timeline-types.js";
-import { Button, Select } from "../common/controls.js";
-import { clamp, secondsAt, shifted, within, zoomed } from "../timeline/axis.js";
-import { ChartFrame } from "./frame.js";
-import { type GanttView, PANEL_MARGIN, Panel } from "./gantt-panel.js";
-import { legendOf, SERIES_COLOURS } from "./marks.js";
-import { widestText } from "./text.js";
+import { amountText } from "../../../base/metrics/metric-text.ts";
+import { countText } from "../../../base/words.ts";
+import type { GanttChartData } from "../../data/chart-types.ts";
+import { ganttLayout } from "../../data/gantt-layout.ts";
+import type { TimeRange } from "../../data/timeline-types.ts";
+import { Button, Select } from "../common/controls.tsx";
+import { clamp, secondsAt, shifted, within, zoomed } from "../timeline/axis.ts";
+import { ChartFrame } from "./frame.tsx";
+import { type GanttView, PANEL_MARGIN, Panel } from "./gantt-panel.tsx";
+import { legendOf, SERIES_COLOURS } from "./marks.tsx";
+import { widestText } from "./text.ts";
 
 /** With more nodes than this, a menu offers them in groups. */
 const NODES_PER_PAGE = 100;

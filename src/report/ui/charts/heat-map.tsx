@@ -1,14 +1,14 @@
 /** A matrix of results. A cell is coloured by its health or by the size of its value, and always has its text. */
 import { type ComponentChildren, Fragment } from "preact";
 import { useMemo, useState } from "preact/hooks";
-import { countText } from "../../../base/words.js";
-import { heatMapTable } from "../../data/chart-tables.js";
-import { NO_VALUE } from "../../data/chart-text.js";
-import type { HeatCell, HeatMapData } from "../../data/chart-types.js";
-import { blocksOf, isPhone } from "../common/column-blocks.js";
-import { ChartFrame, tip } from "./frame.js";
-import { HealthDot, legendOf, stateEntries } from "./marks.js";
-import { fittedText, textWidth, widestText, wordsOf, wrappedText } from "./text.js";
+import { countText } from "../../../base/words.ts";
+import { heatMapTable } from "../../data/chart-tables.ts";
+import { NO_VALUE } from "../../data/chart-text.ts";
+import type { HeatCell, HeatMapData } from "../../data/chart-types.ts";
+import { blocksOf, isPhone } from "../common/column-blocks.ts";
+import { ChartFrame, tip } from "./frame.tsx";
+import { HealthDot, legendOf, stateEntries } from "./marks.tsx";
+import { fittedText, textWidth, widestText, wordsOf, wrappedText } from "./text.ts";
 
 export interface CellIndex {
   readonly row: number;

@@ -1,7 +1,7 @@
 /** Shows how much of its limit each input of an objective uses. */
-import type { MarginChartData } from "../../data/run-brief.js";
-import { ChartFrame, tip } from "./frame.js";
-import { fittedText, widestText } from "./text.js";
+import type { MarginChartData } from "../../data/run-brief.ts";
+import { ChartFrame, tip } from "./frame.tsx";
+import { fittedText, widestText } from "./text.ts";
 
 const ROW_HEIGHT = 22;
 const GAP = 14;

@@ -1,11 +1,11 @@
 /** The parts that several charts draw. */
-import type { Axis } from "../../data/chart-axis.js";
-import { quantityText } from "../../data/chart-text.js";
-import type { ComparisonOutcome, Estimate, Quantity } from "../../data/chart-types.js";
-import type { Health } from "../../data/report.js";
-import { HEALTH_PATHS } from "../common/badge.js";
-import { tip } from "./frame.js";
-import { fittedText, textWidth } from "./text.js";
+import type { Axis } from "../../data/chart-axis.ts";
+import { quantityText } from "../../data/chart-text.ts";
+import type { ComparisonOutcome, Estimate, Quantity } from "../../data/chart-types.ts";
+import type { Health } from "../../data/report.ts";
+import { HEALTH_PATHS } from "../common/badge.tsx";
+import { tip } from "./frame.tsx";
+import { fittedText, textWidth } from "./text.ts";
 
 export const OUTCOME_HEALTH: Readonly<Record<ComparisonOutcome, Health>> = {
   better: "ok",

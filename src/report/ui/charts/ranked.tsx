@@ -1,6 +1,6 @@
 /** Ranks candidates by one metric. Each row shows the mean, its confidence interval and the single runs. */
-import { estimatesAxis, scaleOf } from "../../data/chart-axis.js";
-import { rankedTable } from "../../data/chart-tables.js";
+import { estimatesAxis, scaleOf } from "../../data/chart-axis.ts";
+import { rankedTable } from "../../data/chart-tables.ts";
 import {
   differenceText,
   estimateLines,
@@ -9,11 +9,11 @@ import {
   significanceText,
   spreadNote,
   tickText,
-} from "../../data/chart-text.js";
-import type { RankedChartData, RankedChartRow } from "../../data/chart-types.js";
-import { ChartFrame, tip } from "./frame.js";
-import { EstimateMarks } from "./marks.js";
-import { fittedText, textWidth, widestText, wrappedText } from "./text.js";
+} from "../../data/chart-text.ts";
+import type { RankedChartData, RankedChartRow } from "../../data/chart-types.ts";
+import { ChartFrame, tip } from "./frame.tsx";
+import { EstimateMarks } from "./marks.tsx";
+import { fittedText, textWidth, widestText, wrappedText } from "./text.ts";
 
 const GAP = 18;
 const AXIS_HEIGHT = 22;

@@ -1,11 +1,11 @@
 /** Plots a metric against a parameter, such as a timer or the number of nodes. */
-import { axisOf, estimatesAxis, scaleOf } from "../../data/chart-axis.js";
-import { responseTable } from "../../data/chart-tables.js";
-import { estimateLines, meanText, tickText } from "../../data/chart-text.js";
-import type { Limit, ResponseChartData, ResponsePoint } from "../../data/chart-types.js";
-import { ChartFrame, tip } from "./frame.js";
-import { EstimateMarks, HealthDot, legendOf, SERIES_COLOURS, stateEntries } from "./marks.js";
-import { fittedText, widestText } from "./text.js";
+import { axisOf, estimatesAxis, scaleOf } from "../../data/chart-axis.ts";
+import { responseTable } from "../../data/chart-tables.ts";
+import { estimateLines, meanText, tickText } from "../../data/chart-text.ts";
+import type { Limit, ResponseChartData, ResponsePoint } from "../../data/chart-types.ts";
+import { ChartFrame, tip } from "./frame.tsx";
+import { EstimateMarks, HealthDot, legendOf, SERIES_COLOURS, stateEntries } from "./marks.tsx";
+import { fittedText, widestText } from "./text.ts";
 
 const PLOT_HEIGHT = 190;
 /** The distance between the points of different lines at the same x. */

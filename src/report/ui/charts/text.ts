@@ -1,5 +1,5 @@
 /** SVG neither wraps nor shortens text, so the charts measure it. */
-import { displayed } from "../../../base/display-names.js";
+import { displayed } from "../../../base/display-names.ts";
 
 /** The font size of the charts' labels, as in charts.css. */
 const LABEL_PX = 13;

@@ -1,12 +1,12 @@
 /** Shows how much each parameter moves a metric, as bars that start at the baseline's value. */
-import { cutDifference } from "../../../base/metrics/value-bounds.js";
-import { axisOf, scaleOf } from "../../data/chart-axis.js";
-import { tornadoTable } from "../../data/chart-tables.js";
-import { changeText, differenceText, significanceText } from "../../data/chart-text.js";
-import type { TornadoBar, TornadoChartData } from "../../data/chart-types.js";
-import { ChartFrame, tip } from "./frame.js";
-import { OUTCOME_HEALTH } from "./marks.js";
-import { fittedText, widestText } from "./text.js";
+import { cutDifference } from "../../../base/metrics/value-bounds.ts";
+import { axisOf, scaleOf } from "../../data/chart-axis.ts";
+import { tornadoTable } from "../../data/chart-tables.ts";
+import { changeText, differenceText, significanceText } from "../../data/chart-text.ts";
+import type { TornadoBar, TornadoChartData } from "../../data/chart-types.ts";
+import { ChartFrame, tip } from "./frame.tsx";
+import { OUTCOME_HEALTH } from "./marks.tsx";
+import { fittedText, widestText } from "./text.ts";
 
 const HEADING_HEIGHT = 24;
 const BAR_HEIGHT = 36;

@@ -1,11 +1,11 @@
 /** Places each policy by its means of two metrics. */
-import { estimatesAxis, scaleOf } from "../../data/chart-axis.js";
-import { tradeOffTable } from "../../data/chart-tables.js";
-import { meanText, tickText } from "../../data/chart-text.js";
-import type { TradeOffAxis, TradeOffChartData } from "../../data/chart-types.js";
-import { ChartFrame, tip } from "./frame.js";
-import { EstimateMarks, Grid, SERIES_COLOURS } from "./marks.js";
-import { fittedText, textWidth, widestText } from "./text.js";
+import { estimatesAxis, scaleOf } from "../../data/chart-axis.ts";
+import { tradeOffTable } from "../../data/chart-tables.ts";
+import { meanText, tickText } from "../../data/chart-text.ts";
+import type { TradeOffAxis, TradeOffChartData } from "../../data/chart-types.ts";
+import { ChartFrame, tip } from "./frame.tsx";
+import { EstimateMarks, Grid, SERIES_COLOURS } from "./marks.tsx";
+import { fittedText, textWidth, widestText } from "./text.ts";
 
 const [TOP, BOTTOM] = [36, 236];
 const LINE_HEIGHT = 14;

@@ -1,7 +1,7 @@
-import type { Finding, Severity } from "../../../base/check/result.js";
-import type { AcceptedFinding, ReviewedFinding } from "../../../base/check/review.js";
-import type { Health } from "../../data/report.js";
-import { Badge } from "../common/badge.js";
+import type { Finding, Severity } from "../../../base/check/result.ts";
+import type { AcceptedFinding, ReviewedFinding } from "../../../base/check/review.ts";
+import type { Health } from "../../data/report.ts";
+import { Badge } from "../common/badge.tsx";
 
 export type ShownFinding = Finding | ReviewedFinding | AcceptedFinding;
 

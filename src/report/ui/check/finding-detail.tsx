@@ -1,12 +1,12 @@
 /** One finding: its cause, its figures with and without the fix, the patch, and how to replay it. */
-import type { Figures, Finding } from "../../../base/check/result.js";
-import { TRIAL_NOUNS } from "../../../base/check/result.js";
-import { amountText, percentText } from "../../../base/metrics/metric-text.js";
-import { secondsText } from "../../../base/units/duration-text.js";
-import { factsOf, locationText } from "../../check/words.js";
-import { CodeBlock } from "../common/code.js";
-import { Button } from "../common/controls.js";
-import { FindingBadges, type ShownFinding } from "./badges.js";
+import type { Figures, Finding } from "../../../base/check/result.ts";
+import { TRIAL_NOUNS } from "../../../base/check/result.ts";
+import { amountText, percentText } from "../../../base/metrics/metric-text.ts";
+import { secondsText } from "../../../base/units/duration-text.ts";
+import { factsOf, locationText } from "../../check/words.ts";
+import { CodeBlock } from "../common/code.tsx";
+import { Button } from "../common/controls.tsx";
+import { FindingBadges, type ShownFinding } from "./badges.tsx";
 
 export interface FindingActions {
   /** Adds a button that replays the finding's trial. */

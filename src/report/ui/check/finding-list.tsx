@@ -1,8 +1,8 @@
 import { useState } from "preact/hooks";
-import { placedTitle } from "../../check/production.js";
-import type { Hint } from "../../data/check.js";
-import { Card } from "../common/page.js";
-import { FindingBadges, type ShownFinding } from "./badges.js";
+import { placedTitle } from "../../check/production.ts";
+import type { Hint } from "../../data/check.ts";
+import { Card } from "../common/page.tsx";
+import { FindingBadges, type ShownFinding } from "./badges.tsx";
 
 /** A shorter list needs no filter. */
 const UNFILTERED_MAX = 8;

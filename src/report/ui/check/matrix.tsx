@@ -1,10 +1,10 @@
-import { TRIAL_NOUNS } from "../../../base/check/result.js";
-import { capitalised, nameText } from "../../../base/words.js";
-import type { MatrixCell, MatrixRow, ServiceMatrix } from "../../data/check.js";
-import { HealthIcon } from "../common/badge.js";
-import { Card } from "../common/page.js";
-import { type Column, DataTable } from "../common/table.js";
-import { SEVERITY_HEALTH } from "./badges.js";
+import { TRIAL_NOUNS } from "../../../base/check/result.ts";
+import { capitalised, nameText } from "../../../base/words.ts";
+import type { MatrixCell, MatrixRow, ServiceMatrix } from "../../data/check.ts";
+import { HealthIcon } from "../common/badge.tsx";
+import { Card } from "../common/page.tsx";
+import { type Column, DataTable } from "../common/table.tsx";
+import { SEVERITY_HEALTH } from "./badges.tsx";
 
 type OnSelect = (findingId: string) => void;
 

@@ -1,8 +1,8 @@
 /** Health as a colour together with a shape and a text, so that colour is never the only signal. */
 import "./badge.css";
 import type { ComponentChildren } from "preact";
-import type { Health } from "../../data/report.js";
-import type { Headline } from "../../summary/types.js";
+import type { Health } from "../../data/report.ts";
+import type { Headline } from "../../summary/types.ts";
 
 export const STATUS_HEALTH: Readonly<Record<Headline["status"], Health>> = {
   pass: "ok",

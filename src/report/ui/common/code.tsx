@@ -1,6 +1,6 @@
 import "./code.css";
 import { useState } from "preact/hooks";
-import { Button } from "./controls.js";
+import { Button } from "./controls.tsx";
 
 /** A command or a file's text, with a button that copies it. */
 export function CodeBlock({ text }: { readonly text: string }) {

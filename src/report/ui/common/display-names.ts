@@ -1,6 +1,6 @@
 /** Makes every text of a page show display names, so that no component has to. */
 import { type ComponentChildren, Fragment, options } from "preact";
-import { type DisplayNames, displayed, setDisplayNames } from "../../../base/display-names.js";
+import { type DisplayNames, displayed, setDisplayNames } from "../../../base/display-names.ts";
 
 /** These hold what the user may copy or type. */
 const VERBATIM = ["code", "pre", "kbd", "textarea", "style"];

@@ -1,5 +1,5 @@
 import "./prose.css";
-import { displayed } from "../../../base/display-names.js";
+import { displayed } from "../../../base/display-names.ts";
 
 /** Text in which quantities such as `6m 27s`, `> 18m` and `99.5 %` are never split over two lines. */
 export function Prose({ text }: { readonly text: string }) {

@@ -1,10 +1,10 @@
 import "./table.css";
 import type { ComponentChildren, RefObject } from "preact";
 import { useLayoutEffect, useState } from "preact/hooks";
-import { blocksOf, isPhone } from "./column-blocks.js";
-import { Button } from "./controls.js";
-import { useIsPrinting } from "./use-printing.js";
-import { useSize } from "./use-size.js";
+import { blocksOf, isPhone } from "./column-blocks.ts";
+import { Button } from "./controls.tsx";
+import { useIsPrinting } from "./use-printing.ts";
+import { useSize } from "./use-size.ts";
 
 export interface Column<Row> {
   readonly title: string;

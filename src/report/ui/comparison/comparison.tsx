@@ -2,25 +2,25 @@
 import "./comparison.css";
 import type { ComponentChildren } from "preact";
 import { useContext } from "preact/hooks";
-import { present } from "../../../base/assert.js";
-import { capitalised, countText } from "../../../base/words.js";
-import { markedNames, markedText, tableNotes } from "../../comparison/marks.js";
+import { present } from "../../../base/assert.ts";
+import { capitalised, countText } from "../../../base/words.ts";
+import { markedNames, markedText, tableNotes } from "../../comparison/marks.ts";
 import type {
   ComparisonCell,
   ComparisonColumn,
   ComparisonNote,
   ComparisonTable,
   ComparisonView,
-} from "../../comparison/types.js";
-import { candidateTable } from "../../data/chart-tables.js";
-import type { VerdictData } from "../../data/report.js";
-import { CsvButton } from "../charts/frame.js";
-import { Card, IsEmbedded } from "../common/page.js";
-import { Prose } from "../common/prose.js";
-import { type Column, DataTable } from "../common/table.js";
-import { useIsPrinting } from "../common/use-printing.js";
-import { Notes } from "../pages/notes.js";
-import { Verdict } from "../verdict/verdict.js";
+} from "../../comparison/types.ts";
+import { candidateTable } from "../../data/chart-tables.ts";
+import type { VerdictData } from "../../data/report.ts";
+import { CsvButton } from "../charts/frame.tsx";
+import { Card, IsEmbedded } from "../common/page.tsx";
+import { Prose } from "../common/prose.tsx";
+import { type Column, DataTable } from "../common/table.tsx";
+import { useIsPrinting } from "../common/use-printing.ts";
+import { Notes } from "../pages/notes.tsx";
+import { Verdict } from "../verdict/verdict.tsx";
 
 interface ComparisonProps {
   /** From `pageVerdictOf`. */

@@ -1,14 +1,14 @@
 /** The history of the selected thing: its states over the whole run, and its latest events. */
 import { useMemo } from "preact/hooks";
-import { durationText } from "../../../base/units/duration-text.js";
-import { SECOND } from "../../../base/units/time.js";
-import { capitalised } from "../../../base/words.js";
-import type { Lane } from "../../data/timeline-types.js";
-import { failureEvents, type PlaybackEvent, playbackEvents } from "../../playback/moments.js";
-import type { Playback } from "../../playback/playback.js";
-import { failuresOf, type Selection } from "../../playback/selection.js";
-import type { ClusterState } from "../../playback/state.js";
-import { HealthIcon } from "../common/badge.js";
+import { durationText } from "../../../base/units/duration-text.ts";
+import { SECOND } from "../../../base/units/time.ts";
+import { capitalised } from "../../../base/words.ts";
+import type { Lane } from "../../data/timeline-types.ts";
+import { failureEvents, type PlaybackEvent, playbackEvents } from "../../playback/moments.ts";
+import type { Playback } from "../../playback/playback.ts";
+import { failuresOf, type Selection } from "../../playback/selection.ts";
+import type { ClusterState } from "../../playback/state.ts";
+import { HealthIcon } from "../common/badge.tsx";
 
 const EVENTS_SHOWN = 6;
 /** A strip is about this many pixels wide, so more segments cannot be told apart. */

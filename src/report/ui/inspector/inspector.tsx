@@ -2,16 +2,16 @@
 import "./inspector.css";
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { capitalised } from "../../../base/words.js";
-import type { Lane } from "../../data/timeline-types.js";
-import type { Fact, ItemList } from "../../playback/findings.js";
-import { inspect } from "../../playback/inspection.js";
-import { lanesOf } from "../../playback/lanes.js";
-import type { Playback } from "../../playback/playback.js";
-import { type Selection, selectionKey } from "../../playback/selection.js";
-import { stateAt } from "../../playback/state.js";
-import { Badge, HealthIcon } from "../common/badge.js";
-import { LaneStrips, RecentEvents } from "./history.js";
+import { capitalised } from "../../../base/words.ts";
+import type { Lane } from "../../data/timeline-types.ts";
+import type { Fact, ItemList } from "../../playback/findings.ts";
+import { inspect } from "../../playback/inspection.ts";
+import { lanesOf } from "../../playback/lanes.ts";
+import type { Playback } from "../../playback/playback.ts";
+import { type Selection, selectionKey } from "../../playback/selection.ts";
+import { stateAt } from "../../playback/state.ts";
+import { Badge, HealthIcon } from "../common/badge.tsx";
+import { LaneStrips, RecentEvents } from "./history.tsx";
 
 export interface InspectorProps {
   readonly playback: Playback;

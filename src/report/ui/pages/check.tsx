@@ -1,22 +1,22 @@
 /** The report of `seatrial check`. The web page shows `CheckView` too, with buttons that start simulations. */
 import "../check/check.css";
 import { useRef, useState } from "preact/hooks";
-import type { CheckReview } from "../../../base/check/review.js";
-import { ENVIRONMENTS_TITLE, environmentTexts } from "../../check/environments.js";
+import type { CheckReview } from "../../../base/check/review.ts";
+import { ENVIRONMENTS_TITLE, environmentTexts } from "../../check/environments.ts";
 import {
   GAPS_TITLE,
   HARMLESS_TITLE,
   LOST_TITLE,
   uncheckedParts,
   uncheckedTexts,
-} from "../../check/unchecked.js";
-import { lostTexts } from "../../check/words.js";
-import type { CheckReport } from "../../data/check.js";
-import { type FindingActions, FindingDetail } from "../check/finding-detail.js";
-import { FindingList } from "../check/finding-list.js";
-import { Matrix } from "../check/matrix.js";
-import { Card, Columns, Page } from "../common/page.js";
-import { Verdict } from "../verdict/verdict.js";
+} from "../../check/unchecked.ts";
+import { lostTexts } from "../../check/words.ts";
+import type { CheckReport } from "../../data/check.ts";
+import { type FindingActions, FindingDetail } from "../check/finding-detail.tsx";
+import { FindingList } from "../check/finding-list.tsx";
+import { Matrix } from "../check/matrix.tsx";
+import { Card, Columns, Page } from "../common/page.tsx";
+import { Verdict } from "../verdict/verdict.tsx";
 
 export function CheckPage({ data }: { readonly data: CheckReport }) {
   return (

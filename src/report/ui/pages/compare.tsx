@@ -2,17 +2,17 @@
 import "./compare.css";
 import type { ComponentChildren } from "preact";
 import { useMemo, useState } from "preact/hooks";
-import type { CompareReport } from "../../data/compare.js";
-import { joinedScreen } from "../../data/compare-timeline.js";
-import type { RecoveryLines } from "../../data/recovery.js";
-import { ChartGrid, JobCharts } from "../charts/chart-grid.js";
-import { Button, Select } from "../common/controls.js";
-import { Page } from "../common/page.js";
-import { Comparison } from "../comparison/comparison.js";
-import { DetailsButton, NotesCard, PrintButton, SectionTitle } from "./notes.js";
-import { RecoveryCard } from "./recovery.js";
-import { RunPage } from "./run.js";
-import { RunScreen, type RunScreenProps } from "./run-screen.js";
+import type { CompareReport } from "../../data/compare.ts";
+import { joinedScreen } from "../../data/compare-timeline.ts";
+import type { RecoveryLines } from "../../data/recovery.ts";
+import { ChartGrid, JobCharts } from "../charts/chart-grid.tsx";
+import { Button, Select } from "../common/controls.tsx";
+import { Page } from "../common/page.tsx";
+import { Comparison } from "../comparison/comparison.tsx";
+import { DetailsButton, NotesCard, PrintButton, SectionTitle } from "./notes.tsx";
+import { RecoveryCard } from "./recovery.tsx";
+import { RunPage } from "./run.tsx";
+import { RunScreen, type RunScreenProps } from "./run-screen.tsx";
 
 type Policy = CompareReport["policies"][number];
 

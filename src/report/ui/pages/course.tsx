@@ -1,8 +1,8 @@
 /** The timeline of a disaster and of the way back, each as a bar and a table. */
 import "./course.css";
-import type { CourseTable } from "../../course-text.js";
-import type { Course } from "../../data/run-courses.js";
-import { Prose } from "../common/prose.js";
+import type { CourseTable } from "../../course-text.ts";
+import type { Course } from "../../data/run-courses.ts";
+import { Prose } from "../common/prose.tsx";
 
 export function CourseCard({ tables, notes }: Course) {
   return (

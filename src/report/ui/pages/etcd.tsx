@@ -1,14 +1,14 @@
 /** The report on an etcd study: which variant is best, and what happens in the worst run of each. */
 import { useState } from "preact/hooks";
-import type { EtcdReport, TableValue } from "../../data/etcd.js";
-import { ChartGrid } from "../charts/chart-grid.js";
-import { HeatMap } from "../charts/heat-map.js";
-import { Select } from "../common/controls.js";
-import { Card, Page } from "../common/page.js";
-import { type Column, DataTable } from "../common/table.js";
-import { CandidateCsv, CandidateTable, Comparison } from "../comparison/comparison.js";
-import { Timeline } from "../timeline/timeline.js";
-import { NotesCard, PrintButton } from "./notes.js";
+import type { EtcdReport, TableValue } from "../../data/etcd.ts";
+import { ChartGrid } from "../charts/chart-grid.tsx";
+import { HeatMap } from "../charts/heat-map.tsx";
+import { Select } from "../common/controls.tsx";
+import { Card, Page } from "../common/page.tsx";
+import { type Column, DataTable } from "../common/table.tsx";
+import { CandidateCsv, CandidateTable, Comparison } from "../comparison/comparison.tsx";
+import { Timeline } from "../timeline/timeline.tsx";
+import { NotesCard, PrintButton } from "./notes.tsx";
 
 export function EtcdPage({ data }: { readonly data: EtcdReport }) {
   const { verdict, comparison, allVariants, rankings, matrix, variants, objectives } = data;

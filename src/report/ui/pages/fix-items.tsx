@@ -1,10 +1,10 @@
 /** The changes that a search for fixes has found. The web page adds the controls, and report.html has none. */
 import "./fix-items.css";
 import type { ComponentChildren } from "preact";
-import type { FixItem, FixListData } from "../../fix-list.js";
-import { Badge } from "../common/badge.js";
-import { Details } from "../common/controls.js";
-import { Card } from "../common/page.js";
+import type { FixItem, FixListData } from "../../fix-list.ts";
+import { Badge } from "../common/badge.tsx";
+import { Details } from "../common/controls.tsx";
+import { Card } from "../common/page.tsx";
 
 export function FixCard({ data }: { readonly data: FixListData }) {
   return (

@@ -4,10 +4,10 @@ import type {
   LayoutSketch,
   SketchCentre,
   SketchCluster,
-} from "../../../assessment/choice/layouts/layout-sketch.js";
-import { countText, listText } from "../../../base/words.js";
-import { tip } from "../charts/frame.js";
-import { fittedText, textWidth } from "../charts/text.js";
+} from "../../../assessment/choice/layouts/layout-sketch.ts";
+import { countText, listText } from "../../../base/words.ts";
+import { tip } from "../charts/frame.tsx";
+import { fittedText, textWidth } from "../charts/text.ts";
 
 const SITE_HEIGHT = 44;
 const BAR_HEIGHT = 14;

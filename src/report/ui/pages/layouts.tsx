@@ -1,13 +1,13 @@
 /** The report that compares layouts: the comparison, a matrix of layouts and failures, and the details of one of its cells. */
 import "./layouts.css";
 import { useRef, useState } from "preact/hooks";
-import type { LayoutsReport } from "../../data/layouts.js";
-import { type CellIndex, HeatMap } from "../charts/heat-map.js";
-import { Card, Columns, Page } from "../common/page.js";
-import { Comparison } from "../comparison/comparison.js";
-import { Sketch, showsClusters, sketchHeight, sketchLegend, sketchWidth } from "./layouts-sketch.js";
-import { Notes, PrintButton } from "./notes.js";
-import { BreakdownCard } from "./run-breakdown.js";
+import type { LayoutsReport } from "../../data/layouts.ts";
+import { type CellIndex, HeatMap } from "../charts/heat-map.tsx";
+import { Card, Columns, Page } from "../common/page.tsx";
+import { Comparison } from "../comparison/comparison.tsx";
+import { Sketch, showsClusters, sketchHeight, sketchLegend, sketchWidth } from "./layouts-sketch.tsx";
+import { Notes, PrintButton } from "./notes.tsx";
+import { BreakdownCard } from "./run-breakdown.tsx";
 
 export function LayoutsPage({ data }: { readonly data: LayoutsReport }) {
   const { name, verdict, comparison, matrix, layouts } = data;

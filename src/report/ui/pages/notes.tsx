@@ -2,14 +2,14 @@
 import "./notes.css";
 import type { ComponentChildren } from "preact";
 import { useContext } from "preact/hooks";
-import type { TextTable } from "../../../base/text-table.js";
-import { capitalised } from "../../../base/words.js";
-import type { Note } from "../../data/report.js";
-import { HealthIcon } from "../common/badge.js";
-import { CodeBlock } from "../common/code.js";
-import { Button } from "../common/controls.js";
-import { Card, IsEmbedded } from "../common/page.js";
-import { DataTable } from "../common/table.js";
+import type { TextTable } from "../../../base/text-table.ts";
+import { capitalised } from "../../../base/words.ts";
+import type { Note } from "../../data/report.ts";
+import { HealthIcon } from "../common/badge.tsx";
+import { CodeBlock } from "../common/code.tsx";
+import { Button } from "../common/controls.tsx";
+import { Card, IsEmbedded } from "../common/page.tsx";
+import { DataTable } from "../common/table.tsx";
 
 export function NotesCard({ title, notes }: { readonly title: string; readonly notes: readonly Note[] }) {
   const isEmbedded = useContext(IsEmbedded);

@@ -1,8 +1,8 @@
 /** The verdict over a study and its further scenarios, on the screen and at the top of the dossier. */
 import "./overall-verdict.css";
-import { type Alternative, judgedParts, overallVerdict, type PrintedRun } from "../../print/dossier.js";
-import { Verdict } from "../verdict/verdict.js";
-import { StatusBadge } from "./printed-parts.js";
+import { type Alternative, judgedParts, overallVerdict, type PrintedRun } from "../../print/dossier.ts";
+import { Verdict } from "../verdict/verdict.tsx";
+import { StatusBadge } from "./printed-parts.tsx";
 
 interface OverallVerdictProps {
   readonly base: PrintedRun;

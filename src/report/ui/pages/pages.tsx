@@ -1,13 +1,13 @@
 /** Selects the page for each kind of report. */
 import type { JSX } from "preact";
-import type { ReportData } from "../../data/report.js";
-import { CheckPage } from "./check.js";
-import { ComparePage } from "./compare.js";
-import { EtcdPage } from "./etcd.js";
-import { LayoutsPage } from "./layouts.js";
-import { PlanPage } from "./plan.js";
-import { RunPage } from "./run.js";
-import { StudyPage } from "./study.js";
+import type { ReportData } from "../../data/report.ts";
+import { CheckPage } from "./check.tsx";
+import { ComparePage } from "./compare.tsx";
+import { EtcdPage } from "./etcd.tsx";
+import { LayoutsPage } from "./layouts.tsx";
+import { PlanPage } from "./plan.tsx";
+import { RunPage } from "./run.tsx";
+import { StudyPage } from "./study.tsx";
 
 export function ReportPage({ data }: { readonly data: ReportData }): JSX.Element {
   switch (data.kind) {

@@ -1,19 +1,19 @@
 /** The report of `seatrial plan`. On paper, it is laid out to fit two pages. */
 import "./layouts.css";
 import "./plan.css";
-import { shortenedRows } from "../../../base/text-table.js";
-import { capitalised } from "../../../base/words.js";
-import type { PlanReport } from "../../data/plan.js";
-import type { Note } from "../../data/report.js";
-import { ChartGrid } from "../charts/chart-grid.js";
-import { FixedChartWidth } from "../charts/frame.js";
-import { Button } from "../common/controls.js";
-import { Card, Page } from "../common/page.js";
-import { useIsPrinting } from "../common/use-printing.js";
-import { Comparison } from "../comparison/comparison.js";
-import { Verdict } from "../verdict/verdict.js";
-import { Sketch, showsClusters, sketchHeight, sketchLegend, sketchWidth } from "./layouts-sketch.js";
-import { Notes, NotesCard, PrintButton, RisksCard } from "./notes.js";
+import { shortenedRows } from "../../../base/text-table.ts";
+import { capitalised } from "../../../base/words.ts";
+import type { PlanReport } from "../../data/plan.ts";
+import type { Note } from "../../data/report.ts";
+import { ChartGrid } from "../charts/chart-grid.tsx";
+import { FixedChartWidth } from "../charts/frame.tsx";
+import { Button } from "../common/controls.tsx";
+import { Card, Page } from "../common/page.tsx";
+import { useIsPrinting } from "../common/use-printing.ts";
+import { Comparison } from "../comparison/comparison.tsx";
+import { Verdict } from "../verdict/verdict.tsx";
+import { Sketch, showsClusters, sketchHeight, sketchLegend, sketchWidth } from "./layouts-sketch.tsx";
+import { Notes, NotesCard, PrintButton, RisksCard } from "./notes.tsx";
 
 /** Half of an A4 page at the zoom of plan.css, without the padding of a card. */
 const PRINTED_CHART_WIDTH = 468;

@@ -1,8 +1,8 @@
 /** What the printed report rests on: its inputs, how wrong they may be, and how to repeat it. */
-import type { RunReport } from "../../data/run.js";
-import type { Brief } from "../../data/run-brief.js";
-import { type Alternative, BASE_TITLE, type JudgedPart, type PrintedRun } from "../../print/dossier.js";
-import { List, Section, Table } from "./printed-parts.js";
+import type { RunReport } from "../../data/run.ts";
+import type { Brief } from "../../data/run-brief.ts";
+import { type Alternative, BASE_TITLE, type JudgedPart, type PrintedRun } from "../../print/dossier.ts";
+import { List, Section, Table } from "./printed-parts.tsx";
 
 interface InputsProps {
   readonly base: PrintedRun;

@@ -1,8 +1,8 @@
 /** The study beside other layouts, on paper. All comparisons share one table, in which the study has one row. */
-import type { Alternative, PrintedRun } from "../../print/dossier.js";
-import type { LayoutRow } from "../../print/layouts.js";
-import { Prose } from "../common/prose.js";
-import { Section } from "./printed-parts.js";
+import type { Alternative, PrintedRun } from "../../print/dossier.ts";
+import type { LayoutRow } from "../../print/layouts.ts";
+import { Prose } from "../common/prose.tsx";
+import { Section } from "./printed-parts.tsx";
 
 interface LayoutsProps {
   readonly base: PrintedRun;

@@ -1,10 +1,10 @@
 /** The building blocks of the printed report. */
 import type { ComponentChildren } from "preact";
-import type { OverallVerdict } from "../../print/dossier.js";
-import type { SystemDrawing } from "../../print/system.js";
-import { STATUS_LABELS } from "../../summary/prose.js";
-import { Badge, STATUS_HEALTH } from "../common/badge.js";
-import { Prose } from "../common/prose.js";
+import type { OverallVerdict } from "../../print/dossier.ts";
+import type { SystemDrawing } from "../../print/system.ts";
+import { STATUS_LABELS } from "../../summary/prose.ts";
+import { Badge, STATUS_HEALTH } from "../common/badge.tsx";
+import { Prose } from "../common/prose.tsx";
 
 export function StatusBadge({ status, label }: Pick<OverallVerdict, "status" | "label">) {
   return <Badge health={STATUS_HEALTH[status]}>{label ?? (STATUS_LABELS[status] || "No verdict")}</Badge>;

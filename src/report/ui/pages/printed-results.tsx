@@ -1,12 +1,12 @@
 /** The results of each part of the printed report. */
-import type { RecoveryCell, RecoveryData } from "../../data/recovery.js";
-import type { Course } from "../../data/run-courses.js";
-import type { JudgedPart, PrintedRun } from "../../print/dossier.js";
-import { resultText } from "../../print/first-page.js";
-import { Prose } from "../common/prose.js";
-import { CourseCard } from "./course.js";
-import { StatusBadge, Table, Texts } from "./printed-parts.js";
-import { Services } from "./printed-services.js";
+import type { RecoveryCell, RecoveryData } from "../../data/recovery.ts";
+import type { Course } from "../../data/run-courses.ts";
+import type { JudgedPart, PrintedRun } from "../../print/dossier.ts";
+import { resultText } from "../../print/first-page.ts";
+import { Prose } from "../common/prose.tsx";
+import { CourseCard } from "./course.tsx";
+import { StatusBadge, Table, Texts } from "./printed-parts.tsx";
+import { Services } from "./printed-services.tsx";
 
 interface ResultsProps extends JudgedPart {
   /** The study. Its alternatives do not repeat what it has shown. */

@@ -1,9 +1,9 @@
 /** Every service's RTO and RPO on paper: the table of the first screen, with all its rows. */
-import { CELL_STATES } from "../../data/service-states.js";
-import type { ServiceCell, ServiceTable } from "../../data/service-table.js";
-import { Prose } from "../common/prose.js";
-import { CELL_LOOKS, objectivesText, rowTitle } from "../result/cell-looks.js";
-import { Table } from "./printed-parts.js";
+import { CELL_STATES } from "../../data/service-states.ts";
+import type { ServiceCell, ServiceTable } from "../../data/service-table.ts";
+import { Prose } from "../common/prose.tsx";
+import { CELL_LOOKS, objectivesText, rowTitle } from "../result/cell-looks.ts";
+import { Table } from "./printed-parts.tsx";
 
 interface ServicesProps extends ServiceTable {
   /** Only the first table explains its rows. */

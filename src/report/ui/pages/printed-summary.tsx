@@ -1,17 +1,17 @@
 /** The first page of the printed report, which is all that a manager needs to approve it. */
-import { countText } from "../../../base/words.js";
+import { countText } from "../../../base/words.ts";
 import {
   type Alternative,
   dataCaveats,
   judgedParts,
   notCovered,
   type PrintedRun,
-} from "../../print/dossier.js";
-import type { SummaryPart } from "../../print/first-page.js";
-import { Prose } from "../common/prose.js";
-import { OverallVerdictCard } from "./overall-verdict.js";
-import { List, Section, StatusBadge, Texts } from "./printed-parts.js";
-import { Cause } from "./printed-results.js";
+} from "../../print/dossier.ts";
+import type { SummaryPart } from "../../print/first-page.ts";
+import { Prose } from "../common/prose.tsx";
+import { OverallVerdictCard } from "./overall-verdict.tsx";
+import { List, Section, StatusBadge, Texts } from "./printed-parts.tsx";
+import { Cause } from "./printed-results.tsx";
 
 interface FirstPageProps {
   readonly base: PrintedRun;

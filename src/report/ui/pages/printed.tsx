@@ -1,16 +1,16 @@
 /** The report of a run on paper: one document for a reviewer who has neither the files nor the program. */
 import "./printed.css";
 import { useLayoutEffect } from "preact/hooks";
-import { displayed } from "../../../base/display-names.js";
-import type { RunReport } from "../../data/run.js";
-import { type Alternative, judgedParts } from "../../print/dossier.js";
-import { summaryParts } from "../../print/first-page.js";
-import { useIsPrinting } from "../common/use-printing.js";
-import { Identity, Inputs, Margins } from "./printed-basis.js";
-import { Layouts } from "./printed-layouts.js";
-import { Drawing, Section } from "./printed-parts.js";
-import { Results } from "./printed-results.js";
-import { FirstPage } from "./printed-summary.js";
+import { displayed } from "../../../base/display-names.ts";
+import type { RunReport } from "../../data/run.ts";
+import { type Alternative, judgedParts } from "../../print/dossier.ts";
+import { summaryParts } from "../../print/first-page.ts";
+import { useIsPrinting } from "../common/use-printing.ts";
+import { Identity, Inputs, Margins } from "./printed-basis.tsx";
+import { Layouts } from "./printed-layouts.tsx";
+import { Drawing, Section } from "./printed-parts.tsx";
+import { Results } from "./printed-results.tsx";
+import { FirstPage } from "./printed-summary.tsx";
 
 interface PrintedProps {
   readonly data: RunReport;

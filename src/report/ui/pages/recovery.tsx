@@ -1,17 +1,17 @@
 /** The verdict, the recovery table and the advice. {@link Opening} places them above the map of the web page. */
 import "./recovery.css";
 import { useContext, useState } from "preact/hooks";
-import type { Advice } from "../../data/advice.js";
-import type { RecoveryCell, RecoveryData, RecoveryLines } from "../../data/recovery.js";
-import type { Note, VerdictData } from "../../data/report.js";
-import type { RunReport } from "../../data/run.js";
-import type { Course } from "../../data/run-courses.js";
-import { Badge, HealthIcon } from "../common/badge.js";
-import { Card, IsEmbedded } from "../common/page.js";
-import { Prose } from "../common/prose.js";
-import { Verdict } from "../verdict/verdict.js";
-import { CourseCard } from "./course.js";
-import { RisksCard } from "./notes.js";
+import type { Advice } from "../../data/advice.ts";
+import type { RecoveryCell, RecoveryData, RecoveryLines } from "../../data/recovery.ts";
+import type { Note, VerdictData } from "../../data/report.ts";
+import type { RunReport } from "../../data/run.ts";
+import type { Course } from "../../data/run-courses.ts";
+import { Badge, HealthIcon } from "../common/badge.tsx";
+import { Card, IsEmbedded } from "../common/page.tsx";
+import { Prose } from "../common/prose.tsx";
+import { Verdict } from "../verdict/verdict.tsx";
+import { CourseCard } from "./course.tsx";
+import { RisksCard } from "./notes.tsx";
 
 interface TableProps {
   /** Returns the function that replays a row's failure, or undefined if the page has no such run. */

@@ -1,12 +1,12 @@
 /** The slowest recovery of each workload, as a bar that is divided into its stages. */
 import "./run-breakdown.css";
-import { valueText } from "../../../base/metrics/metric-text.js";
-import { countText } from "../../../base/words.js";
-import type { Breakdown, RecoveryBar } from "../../data/run-breakdowns.js";
-import { Badge } from "../common/badge.js";
-import { Details } from "../common/controls.js";
-import { Card } from "../common/page.js";
-import { DataTable } from "../common/table.js";
+import { valueText } from "../../../base/metrics/metric-text.ts";
+import { countText } from "../../../base/words.ts";
+import type { Breakdown, RecoveryBar } from "../../data/run-breakdowns.ts";
+import { Badge } from "../common/badge.tsx";
+import { Details } from "../common/controls.tsx";
+import { Card } from "../common/page.tsx";
+import { DataTable } from "../common/table.tsx";
 
 const TEXTS = {
   users: { title: "Recovery time by stage", goal: "its success rate was back", failed: "not recovered" },

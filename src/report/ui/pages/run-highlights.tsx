@@ -1,8 +1,8 @@
 import "./run-highlights.css";
-import type { Selection } from "../../playback/selection.js";
-import type { Highlight, HighlightRow } from "../../summary/facts/fact.js";
-import { HealthIcon } from "../common/badge.js";
-import { Prose } from "../common/prose.js";
+import type { Selection } from "../../playback/selection.ts";
+import type { Highlight, HighlightRow } from "../../summary/facts/fact.ts";
+import { HealthIcon } from "../common/badge.tsx";
+import { Prose } from "../common/prose.tsx";
 
 interface Selectable {
   readonly onSelect: (selection: Selection) => void;

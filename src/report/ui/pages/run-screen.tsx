@@ -5,16 +5,16 @@
 import "./run-screen.css";
 import type { ComponentChildren, ComponentProps } from "preact";
 import { useState } from "preact/hooks";
-import type { RunDetails } from "../../data/run.js";
-import type { RunScreenData, ShownRun } from "../../data/run-screen.js";
-import type { Selection } from "../../playback/selection.js";
-import { Card } from "../common/page.js";
-import { Screen } from "../common/screen.js";
-import { Inspector } from "../inspector/inspector.js";
-import { ReplayTimeline } from "../timeline/replay-timeline.js";
-import { Timeline } from "../timeline/timeline.js";
-import { Topology } from "../topology/topology.js";
-import { Highlights } from "./run-highlights.js";
+import type { RunDetails } from "../../data/run.ts";
+import type { RunScreenData, ShownRun } from "../../data/run-screen.ts";
+import type { Selection } from "../../playback/selection.ts";
+import { Card } from "../common/page.tsx";
+import { Screen } from "../common/screen.tsx";
+import { Inspector } from "../inspector/inspector.tsx";
+import { ReplayTimeline } from "../timeline/replay-timeline.tsx";
+import { Timeline } from "../timeline/timeline.tsx";
+import { Topology } from "../topology/topology.tsx";
+import { Highlights } from "./run-highlights.tsx";
 
 /** What the reader looks at. */
 export interface RunView {

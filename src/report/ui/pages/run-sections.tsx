@@ -1,16 +1,16 @@
 /** The details below the first screen of a run report. */
 import "./run-sections.css";
 import { useContext, useState } from "preact/hooks";
-import { percentText } from "../../../base/metrics/metric-text.js";
-import { countText } from "../../../base/words.js";
-import type { Provenance, RunDetails, RunSectionsData } from "../../data/run.js";
-import type { Cause } from "../../data/run-causes.js";
-import { JobCharts } from "../charts/chart-grid.js";
-import { CodeBlock } from "../common/code.js";
-import { Details, Select } from "../common/controls.js";
-import { Card, IsEmbedded } from "../common/page.js";
-import { Prose } from "../common/prose.js";
-import { DataTable } from "../common/table.js";
+import { percentText } from "../../../base/metrics/metric-text.ts";
+import { countText } from "../../../base/words.ts";
+import type { Provenance, RunDetails, RunSectionsData } from "../../data/run.ts";
+import type { Cause } from "../../data/run-causes.ts";
+import { JobCharts } from "../charts/chart-grid.tsx";
+import { CodeBlock } from "../common/code.tsx";
+import { Details, Select } from "../common/controls.tsx";
+import { Card, IsEmbedded } from "../common/page.tsx";
+import { Prose } from "../common/prose.tsx";
+import { DataTable } from "../common/table.tsx";
 
 export function detailsUnder(
   { details }: RunSectionsData,

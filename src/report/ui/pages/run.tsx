@@ -1,17 +1,17 @@
 /** The report of `seatrial run`. */
 import type { ComponentChildren } from "preact";
 import { useContext, useState } from "preact/hooks";
-import type { RunReport } from "../../data/run.js";
-import type { Brief } from "../../data/run-brief.js";
-import { Select } from "../common/controls.js";
-import { IsEmbedded, Page } from "../common/page.js";
-import { ResultScreen } from "../result/result-screen.js";
-import { FixCard } from "./fix-items.js";
-import { DetailsButton, PrintButton } from "./notes.js";
-import { PrintedReport } from "./printed.js";
-import { AdviceCard, RunVerdict } from "./recovery.js";
-import { RunScreen } from "./run-screen.js";
-import { detailsUnder, RunSections } from "./run-sections.js";
+import type { RunReport } from "../../data/run.ts";
+import type { Brief } from "../../data/run-brief.ts";
+import { Select } from "../common/controls.tsx";
+import { IsEmbedded, Page } from "../common/page.tsx";
+import { ResultScreen } from "../result/result-screen.tsx";
+import { FixCard } from "./fix-items.tsx";
+import { DetailsButton, PrintButton } from "./notes.tsx";
+import { PrintedReport } from "./printed.tsx";
+import { AdviceCard, RunVerdict } from "./recovery.tsx";
+import { RunScreen } from "./run-screen.tsx";
+import { detailsUnder, RunSections } from "./run-sections.tsx";
 
 interface RunPageProps {
   readonly data: RunReport;

@@ -1,10 +1,10 @@
 /** The report of a Study. */
 import { Fragment } from "preact";
-import type { StudyReport } from "../../data/study.js";
-import { ChartGrid } from "../charts/chart-grid.js";
-import { Page } from "../common/page.js";
-import { Comparison } from "../comparison/comparison.js";
-import { NotesCard, PrintButton, SectionTitle } from "./notes.js";
+import type { StudyReport } from "../../data/study.ts";
+import { ChartGrid } from "../charts/chart-grid.tsx";
+import { Page } from "../common/page.tsx";
+import { Comparison } from "../comparison/comparison.tsx";
+import { NotesCard, PrintButton, SectionTitle } from "./notes.tsx";
 
 export function StudyPage({
   data: { name, verdict, comparison, sections, warnings, method, command },

@@ -1,8 +1,8 @@
 /** Chooses the sentences below the table of services. They are always about the selected cell. */
-import { listText } from "../../../base/words.js";
-import type { ExplanationPart } from "../../data/run.js";
-import type { Course } from "../../data/run-courses.js";
-import type { ServiceCell, ServiceTableRow } from "../../data/service-table.js";
+import { listText } from "../../../base/words.ts";
+import type { ExplanationPart } from "../../data/run.ts";
+import type { Course } from "../../data/run-courses.ts";
+import type { ServiceCell, ServiceTableRow } from "../../data/service-table.ts";
 
 export interface Explained {
   readonly row: Pick<ServiceTableRow, "metric"> | undefined;

@@ -1,7 +1,7 @@
 /** How each state of a cell is shown. A mark and words always accompany the colour. */
-import type { Health } from "../../data/report.js";
-import type { CellState } from "../../data/service-states.js";
-import type { ServiceCell, ServiceTableRow } from "../../data/service-table.js";
+import type { Health } from "../../data/report.ts";
+import type { CellState } from "../../data/service-states.ts";
+import type { ServiceCell, ServiceTableRow } from "../../data/service-table.ts";
 
 interface CellLook {
   readonly health: Health;

@@ -1,6 +1,6 @@
 /** Chooses the rows of the table of services that fit on the first screen. */
-import { CELL_STATES } from "../../data/service-states.js";
-import type { ServiceCell } from "../../data/service-table.js";
+import { CELL_STATES } from "../../data/service-states.ts";
+import type { ServiceCell } from "../../data/service-table.ts";
 
 interface Row {
   readonly cells: readonly (Pick<ServiceCell, "state"> | null)[];

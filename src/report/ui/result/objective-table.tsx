@@ -1,7 +1,7 @@
-import type { Brief } from "../../data/run-brief.js";
-import { Badge, STATUS_HEALTH } from "../common/badge.js";
-import { Prose } from "../common/prose.js";
-import { DataTable } from "../common/table.js";
+import type { Brief } from "../../data/run-brief.ts";
+import { Badge, STATUS_HEALTH } from "../common/badge.tsx";
+import { Prose } from "../common/prose.tsx";
+import { DataTable } from "../common/table.tsx";
 
 interface ObjectiveTableProps {
   readonly label: string;

@@ -1,10 +1,10 @@
 /** Explains the selected cell. */
-import { capitalised } from "../../../base/words.js";
-import type { ServiceCell, ServiceTableRow } from "../../data/service-table.js";
-import { Prose } from "../common/prose.js";
-import { ExplanationParts } from "../pages/recovery.js";
-import { causeParts, type Explained } from "./cause-parts.js";
-import { resultText, rowTitle } from "./cell-looks.js";
+import { capitalised } from "../../../base/words.ts";
+import type { ServiceCell, ServiceTableRow } from "../../data/service-table.ts";
+import { Prose } from "../common/prose.tsx";
+import { ExplanationParts } from "../pages/recovery.tsx";
+import { causeParts, type Explained } from "./cause-parts.ts";
+import { resultText, rowTitle } from "./cell-looks.ts";
 
 interface ResultCauseProps extends Explained {
   readonly row: ServiceTableRow | undefined;

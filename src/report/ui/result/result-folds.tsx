@@ -1,24 +1,24 @@
 /** All that a result has besides its first screen. */
 import type { ComponentChildren } from "preact";
 import { useContext } from "preact/hooks";
-import { countText } from "../../../base/words.js";
-import type { RecoveryLines } from "../../data/recovery.js";
-import type { RunReport } from "../../data/run.js";
-import type { Brief } from "../../data/run-brief.js";
-import type { Course } from "../../data/run-courses.js";
-import type { ShownRun } from "../../data/run-screen.js";
-import { MarginChart } from "../charts/margins.js";
-import { Select } from "../common/controls.js";
-import { Fold } from "../common/fold.js";
-import { Card } from "../common/page.js";
-import { DataTable } from "../common/table.js";
-import { CourseCard } from "../pages/course.js";
-import { NotesCard, RisksCard } from "../pages/notes.js";
-import { AdviceCard, RecoveryCard } from "../pages/recovery.js";
-import { detailsUnder, RunSections } from "../pages/run-sections.js";
-import { AssumptionsControl } from "../verdict/verdict.js";
-import { ObjectiveTable } from "./objective-table.js";
-import { courseLabel } from "./shown-course.js";
+import { countText } from "../../../base/words.ts";
+import type { RecoveryLines } from "../../data/recovery.ts";
+import type { RunReport } from "../../data/run.ts";
+import type { Brief } from "../../data/run-brief.ts";
+import type { Course } from "../../data/run-courses.ts";
+import type { ShownRun } from "../../data/run-screen.ts";
+import { MarginChart } from "../charts/margins.tsx";
+import { Select } from "../common/controls.tsx";
+import { Fold } from "../common/fold.tsx";
+import { Card } from "../common/page.tsx";
+import { DataTable } from "../common/table.tsx";
+import { CourseCard } from "../pages/course.tsx";
+import { NotesCard, RisksCard } from "../pages/notes.tsx";
+import { AdviceCard, RecoveryCard } from "../pages/recovery.tsx";
+import { detailsUnder, RunSections } from "../pages/run-sections.tsx";
+import { AssumptionsControl } from "../verdict/verdict.tsx";
+import { ObjectiveTable } from "./objective-table.tsx";
+import { courseLabel } from "./shown-course.ts";
 
 export type FoldName = "replay" | "stages" | "assumptions" | "margins" | "runs" | "details";
 

@@ -1,10 +1,10 @@
 /** The map beside the table: one moment of the run behind the selected cell. */
-import { secondsText } from "../../../base/units/duration-text.js";
-import type { ShownRun } from "../../data/run-screen.js";
-import type { ServiceCell } from "../../data/service-table.js";
-import { Button } from "../common/controls.js";
-import { Prose } from "../common/prose.js";
-import { Topology } from "../topology/topology.js";
+import { secondsText } from "../../../base/units/duration-text.ts";
+import type { ShownRun } from "../../data/run-screen.ts";
+import type { ServiceCell } from "../../data/service-table.ts";
+import { Button } from "../common/controls.tsx";
+import { Prose } from "../common/prose.tsx";
+import { Topology } from "../topology/topology.tsx";
 
 interface ResultMapProps {
   /** It is undefined if the report has no recording of the cell's run. */

@@ -5,18 +5,18 @@
 import "./result-screen.css";
 import type { ComponentChildren } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
-import type { RunReport } from "../../data/run.js";
-import type { Brief } from "../../data/run-brief.js";
-import type { ShownRun } from "../../data/run-screen.js";
-import type { CellPosition, ServiceCell } from "../../data/service-table.js";
-import { Verdict } from "../verdict/verdict.js";
-import { CELL_LOOKS } from "./cell-looks.js";
-import { ObjectiveTable } from "./objective-table.js";
-import { ResultCause } from "./result-cause.js";
-import { type FoldContents, type FoldName, ResultFolds } from "./result-folds.js";
-import { ResultMap } from "./result-map.js";
-import { ServiceGrid } from "./service-table.js";
-import { shownCourse } from "./shown-course.js";
+import type { RunReport } from "../../data/run.ts";
+import type { Brief } from "../../data/run-brief.ts";
+import type { ShownRun } from "../../data/run-screen.ts";
+import type { CellPosition, ServiceCell } from "../../data/service-table.ts";
+import { Verdict } from "../verdict/verdict.tsx";
+import { CELL_LOOKS } from "./cell-looks.ts";
+import { ObjectiveTable } from "./objective-table.tsx";
+import { ResultCause } from "./result-cause.tsx";
+import { type FoldContents, type FoldName, ResultFolds } from "./result-folds.tsx";
+import { ResultMap } from "./result-map.tsx";
+import { ServiceGrid } from "./service-table.tsx";
+import { shownCourse } from "./shown-course.ts";
 
 interface ResultScreenProps extends FoldContents {
   readonly data: RunReport;

@@ -1,12 +1,12 @@
 /** The table of services against kinds of failure. Each cell is a button, and the arrow keys move between them. */
 import "./service-table.css";
 import { useState } from "preact/hooks";
-import { countText } from "../../../base/words.js";
-import { CELL_STATES } from "../../data/service-states.js";
-import type { CellPosition, ServiceCell, ServiceTable, ServiceTableRow } from "../../data/service-table.js";
-import { Prose } from "../common/prose.js";
-import { CELL_LOOKS, objectivesText, resultText, rowTitle } from "./cell-looks.js";
-import { firstRows } from "./first-rows.js";
+import { countText } from "../../../base/words.ts";
+import { CELL_STATES } from "../../data/service-states.ts";
+import type { CellPosition, ServiceCell, ServiceTable, ServiceTableRow } from "../../data/service-table.ts";
+import { Prose } from "../common/prose.tsx";
+import { CELL_LOOKS, objectivesText, resultText, rowTitle } from "./cell-looks.ts";
+import { firstRows } from "./first-rows.ts";
 
 interface ServiceGridProps {
   readonly table: ServiceTable;

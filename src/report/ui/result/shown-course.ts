@@ -1,7 +1,7 @@
 /** Chooses the recovery whose stages are shown for the selected cell. */
-import type { Brief } from "../../data/run-brief.js";
-import type { Course } from "../../data/run-courses.js";
-import type { ServiceCell, ServiceTableRow } from "../../data/service-table.js";
+import type { Brief } from "../../data/run-brief.ts";
+import type { Course } from "../../data/run-courses.ts";
+import type { ServiceCell, ServiceTableRow } from "../../data/service-table.ts";
 
 /**
  * The course of a runbook says more than the stages of the cluster, so it is preferred if it is about the row's Service.

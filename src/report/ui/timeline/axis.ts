@@ -1,11 +1,11 @@
 /** The arithmetic of the time axis and the value axis. */
 
-import { timeUnitUs } from "../../../base/metrics/metric-text.js";
-import { decimalExponent } from "../../../base/units/decimal.js";
-import { durationText } from "../../../base/units/duration-text.js";
-import { SECOND } from "../../../base/units/time.js";
-import { roundStep } from "../../data/chart-axis.js";
-import type { TimeRange } from "../../data/timeline-types.js";
+import { timeUnitUs } from "../../../base/metrics/metric-text.ts";
+import { decimalExponent } from "../../../base/units/decimal.ts";
+import { durationText } from "../../../base/units/duration-text.ts";
+import { SECOND } from "../../../base/units/time.ts";
+import { roundStep } from "../../data/chart-axis.ts";
+import type { TimeRange } from "../../data/timeline-types.ts";
 
 /** Maps the visible range of time to the pixels from `left` to `right`. */
 export interface TimeScale extends TimeRange {

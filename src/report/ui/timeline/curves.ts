@@ -1,7 +1,7 @@
 /** Chooses the lines of a series that are drawn, and names them for the legend and the tooltip. */
-import { entryAt } from "../../data/timeline-lines.js";
-import type { Line, RunGroup, RunId, Series } from "../../data/timeline-types.js";
-import { seriesValueText } from "./axis.js";
+import { entryAt } from "../../data/timeline-lines.ts";
+import type { Line, RunGroup, RunId, Series } from "../../data/timeline-types.ts";
+import { seriesValueText } from "./axis.ts";
 
 export interface Curve {
   /** It stays the same when the reader chooses another series, so that a hidden curve stays hidden. */

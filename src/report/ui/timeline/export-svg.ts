@@ -1,6 +1,6 @@
 /** Makes a standalone SVG file of the timeline. */
-import { present } from "../../../base/assert.js";
-import { styledCopy, svgElement, svgFileText } from "../charts/svg-file.js";
+import { present } from "../../../base/assert.ts";
+import { styledCopy, svgElement, svgFileText } from "../charts/svg-file.ts";
 
 const GAP = 12;
 const LINE_HEIGHT = 20;

@@ -1,5 +1,5 @@
 /** Fits the timeline's texts into the space that they have. */
-import { fittedText, textWidth } from "../charts/text.js";
+import { fittedText, textWidth } from "../charts/text.ts";
 
 /** As in timeline.css. */
 const FONT_PX = 11.5;

@@ -1,7 +1,7 @@
 /** Divides the timeline's picture into its rows. All values are in pixels. */
-import type { Lane, TimeRange } from "../../data/timeline-types.js";
-import { clamp, type TimeScale } from "./axis.js";
-import { labelWidth } from "./labels.js";
+import type { Lane, TimeRange } from "../../data/timeline-types.ts";
+import { clamp, type TimeScale } from "./axis.ts";
+import { labelWidth } from "./labels.ts";
 
 export interface Layout {
   readonly width: number;

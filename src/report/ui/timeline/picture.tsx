@@ -1,11 +1,11 @@
 /** The parts of the timeline's picture that do not move with the cursor. */
-import type { Lane, Mark, Series } from "../../data/timeline-types.js";
-import { HEALTH_PATHS } from "../common/badge.js";
-import { clamp, contains, seriesValueText, timeText, timeTicks, valueTicks, xOf } from "./axis.js";
-import type { Curve } from "./curves.js";
-import { BOLD, fittedName, fittedPhrase, labelWidth } from "./labels.js";
-import { type Layout, MARKS_HEIGHT, SEGMENT_HEIGHT } from "./layout.js";
-import { type Box, boxesOf, cornersOf, pathOf } from "./shapes.js";
+import type { Lane, Mark, Series } from "../../data/timeline-types.ts";
+import { HEALTH_PATHS } from "../common/badge.tsx";
+import { clamp, contains, seriesValueText, timeText, timeTicks, valueTicks, xOf } from "./axis.ts";
+import type { Curve } from "./curves.ts";
+import { BOLD, fittedName, fittedPhrase, labelWidth } from "./labels.ts";
+import { type Layout, MARKS_HEIGHT, SEGMENT_HEIGHT } from "./layout.ts";
+import { type Box, boxesOf, cornersOf, pathOf } from "./shapes.ts";
 
 /** What the timeline shows at the moment. */
 export interface View {

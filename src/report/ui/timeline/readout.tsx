@@ -1,12 +1,12 @@
 /** The cursor, and everything that the timeline knows about one moment. */
-import { durationText } from "../../../base/units/duration-text.js";
-import { SECOND } from "../../../base/units/time.js";
-import type { Lane, Mark, Segment } from "../../data/timeline-types.js";
-import { clamp, timeText, xOf } from "./axis.js";
-import { curveValueText } from "./curves.js";
-import { BOLD, labelWidth } from "./labels.js";
-import { MARKS_HEIGHT } from "./layout.js";
-import { tickLabels, type View } from "./picture.js";
+import { durationText } from "../../../base/units/duration-text.ts";
+import { SECOND } from "../../../base/units/time.ts";
+import type { Lane, Mark, Segment } from "../../data/timeline-types.ts";
+import { clamp, timeText, xOf } from "./axis.ts";
+import { curveValueText } from "./curves.ts";
+import { BOLD, labelWidth } from "./labels.ts";
+import { MARKS_HEIGHT } from "./layout.ts";
+import { tickLabels, type View } from "./picture.tsx";
 
 interface MomentProps {
   readonly view: View;

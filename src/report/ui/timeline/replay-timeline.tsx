@@ -1,9 +1,9 @@
 import { useMemo } from "preact/hooks";
-import { withReplay } from "../../data/timeline-replay.js";
-import { lanesOf } from "../../playback/lanes.js";
-import type { Playback } from "../../playback/playback.js";
-import { type Selection, selectionKey } from "../../playback/selection.js";
-import { Timeline, type TimelineProps } from "./timeline.js";
+import { withReplay } from "../../data/timeline-replay.ts";
+import { lanesOf } from "../../playback/lanes.ts";
+import type { Playback } from "../../playback/playback.ts";
+import { type Selection, selectionKey } from "../../playback/selection.ts";
+import { Timeline, type TimelineProps } from "./timeline.tsx";
 
 interface ReplayTimelineProps extends TimelineProps {
   readonly playback: Playback;

@@ -1,7 +1,7 @@
 /** Turns lines and lanes into shapes. Their number depends on the width of the screen, and not on the data. */
-import { entryAt, extremeEntries } from "../../data/timeline-lines.js";
-import type { Line, Segment, TimeRange } from "../../data/timeline-types.js";
-import { clamp, type TimeScale, xOf } from "./axis.js";
+import { entryAt, extremeEntries } from "../../data/timeline-lines.ts";
+import type { Line, Segment, TimeRange } from "../../data/timeline-types.ts";
+import { clamp, type TimeScale, xOf } from "./axis.ts";
 
 export type Point = readonly [x: number, value: number];
 

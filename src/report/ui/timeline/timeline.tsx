@@ -1,23 +1,23 @@
 /** One zoomable time axis with a chart, lanes and event marks. It is also the scrubber of a replay. */
 import "./timeline.css";
 import { useMemo, useState } from "preact/hooks";
-import { durationText } from "../../../base/units/duration-text.js";
-import { SECOND } from "../../../base/units/time.js";
-import { earlyActivity } from "../../data/timeline-activity.js";
-import { lanesCsv, seriesCsv } from "../../data/timeline-csv.js";
-import type { Lane, RunId, RunTimeline, Series, TimelineData, TimeRange } from "../../data/timeline-types.js";
-import { Button, Select, Tooltip } from "../common/controls.js";
-import { download } from "../common/download.js";
-import { useSize } from "../common/use-size.js";
-import { contains, secondsAt, xOf } from "./axis.js";
-import { type Curve, curvesOf } from "./curves.js";
-import { standaloneSvg } from "./export-svg.js";
-import { layoutOf, MARKS_HEIGHT } from "./layout.js";
-import { Picture, type View } from "./picture.js";
-import { Cursor, Readout, readoutText, seriesTitle } from "./readout.js";
-import { LastEvent, Legend, PlayControls, ZoomControls } from "./toolbar.js";
-import { useGestures } from "./use-gestures.js";
-import { type Navigation, type NavigationProps, useNavigation } from "./use-navigation.js";
+import { durationText } from "../../../base/units/duration-text.ts";
+import { SECOND } from "../../../base/units/time.ts";
+import { earlyActivity } from "../../data/timeline-activity.ts";
+import { lanesCsv, seriesCsv } from "../../data/timeline-csv.ts";
+import type { Lane, RunId, RunTimeline, Series, TimelineData, TimeRange } from "../../data/timeline-types.ts";
+import { Button, Select, Tooltip } from "../common/controls.tsx";
+import { download } from "../common/download.ts";
+import { useSize } from "../common/use-size.ts";
+import { contains, secondsAt, xOf } from "./axis.ts";
+import { type Curve, curvesOf } from "./curves.ts";
+import { standaloneSvg } from "./export-svg.ts";
+import { layoutOf, MARKS_HEIGHT } from "./layout.ts";
+import { Picture, type View } from "./picture.tsx";
+import { Cursor, Readout, readoutText, seriesTitle } from "./readout.tsx";
+import { LastEvent, Legend, PlayControls, ZoomControls } from "./toolbar.tsx";
+import { useGestures } from "./use-gestures.ts";
+import { type Navigation, type NavigationProps, useNavigation } from "./use-navigation.ts";
 
 export interface TimelineProps extends NavigationProps {
   readonly data: TimelineData;

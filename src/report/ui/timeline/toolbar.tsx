@@ -1,10 +1,10 @@
 /** The controls above and below the timeline's picture. */
-import type { Mark, TimeRange } from "../../data/timeline-types.js";
-import { Button, Select } from "../common/controls.js";
-import { timeText } from "./axis.js";
-import type { Curve } from "./curves.js";
-import type { Navigation } from "./use-navigation.js";
-import { SPEEDS } from "./use-player.js";
+import type { Mark, TimeRange } from "../../data/timeline-types.ts";
+import { Button, Select } from "../common/controls.tsx";
+import { timeText } from "./axis.ts";
+import type { Curve } from "./curves.ts";
+import type { Navigation } from "./use-navigation.ts";
+import { SPEEDS } from "./use-player.ts";
 
 interface ControlsProps {
   readonly navigation: Navigation;

@@ -3,9 +3,9 @@
  * the cursor or on the axis, where it moves the cursor. One finger moves the cursor, and two fingers zoom and pan.
  */
 import { useRef, useState } from "preact/hooks";
-import type { TimeRange } from "../../data/timeline-types.js";
-import { secondsAt, shifted, type TimeScale, xOf, zoomed } from "./axis.js";
-import type { Layout } from "./layout.js";
+import type { TimeRange } from "../../data/timeline-types.ts";
+import { secondsAt, shifted, type TimeScale, xOf, zoomed } from "./axis.ts";
+import type { Layout } from "./layout.ts";
 
 interface GestureOptions {
   readonly layout: Layout;

@@ -1,7 +1,7 @@
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import type { Mark, TimeRange } from "../../data/timeline-types.js";
-import { clamp, contains, shifted, timeStep, within, zoomed } from "./axis.js";
-import { type Player, usePlayer } from "./use-player.js";
+import type { Mark, TimeRange } from "../../data/timeline-types.ts";
+import { clamp, contains, shifted, timeStep, within, zoomed } from "./axis.ts";
+import { type Player, usePlayer } from "./use-player.ts";
 
 /** The page may control the time and the zoom. The timeline keeps whichever it does not. */
 export interface NavigationProps {

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { TimeRange } from "../../data/timeline-types.js";
-import { contains } from "./axis.js";
+import type { TimeRange } from "../../data/timeline-types.ts";
+import { contains } from "./axis.ts";
 
 /** In simulated seconds per real second. */
 export const SPEEDS = [1, 3, 10, 30, 60, 300, 1000, 3600];

@@ -1,11 +1,11 @@
 /** One centre with its control plane and its nodes. */
 import type { ComponentChildren } from "preact";
-import type { ProcessState } from "../../../base/playback/recording.js";
-import { capitalised } from "../../../base/words.js";
-import type { MapCentre, MapProcess } from "../../playback/map-data.js";
-import { isSame } from "../../playback/selection.js";
-import { HealthIcon } from "../common/badge.js";
-import { Chip, type MapContext } from "./chip.js";
+import type { ProcessState } from "../../../base/playback/recording.ts";
+import { capitalised } from "../../../base/words.ts";
+import type { MapCentre, MapProcess } from "../../playback/map-data.ts";
+import { isSame } from "../../playback/selection.ts";
+import { HealthIcon } from "../common/badge.tsx";
+import { Chip, type MapContext } from "./chip.tsx";
 
 interface CentreCardProps {
   readonly map: MapContext;

@@ -1,10 +1,10 @@
 /** The two arrangements of the centres: side by side with their links drawn, or stacked with their links listed. */
 import { type ComponentChildren, Fragment } from "preact";
-import { type MapCentre, type MapLink, mapLinks } from "../../playback/map-data.js";
-import { linkEnds, USERS } from "../../playback/selection.js";
-import { HealthIcon } from "../common/badge.js";
-import { Chip, type MapContext } from "./chip.js";
-import { ClusterHeader } from "./cluster-header.js";
+import { type MapCentre, type MapLink, mapLinks } from "../../playback/map-data.ts";
+import { linkEnds, USERS } from "../../playback/selection.ts";
+import { HealthIcon } from "../common/badge.tsx";
+import { Chip, type MapContext } from "./chip.tsx";
+import { ClusterHeader } from "./cluster-header.tsx";
 
 interface ArrangementProps {
   readonly map: MapContext;

@@ -1,9 +1,9 @@
 /** The button from which all selectable parts of the map, except the nodes, are made. */
 import type { ComponentChildren, CSSProperties } from "preact";
-import type { MapItem } from "../../playback/map-data.js";
-import { isSame, type Selection, selectionText } from "../../playback/selection.js";
-import type { ClusterState } from "../../playback/state.js";
-import { HealthIcon } from "../common/badge.js";
+import type { MapItem } from "../../playback/map-data.ts";
+import { isSame, type Selection, selectionText } from "../../playback/selection.ts";
+import type { ClusterState } from "../../playback/state.ts";
+import { HealthIcon } from "../common/badge.tsx";
 
 /** What all parts of the map need. */
 export interface MapContext {

@@ -1,9 +1,9 @@
 /** The state of a cluster's control plane, and the heading above the centres of one of several clusters. */
-import { capitalised } from "../../../base/words.js";
-import { clusterName } from "../../playback/clusters.js";
-import { clusterFailure, mapControlPlane, mapProcesses } from "../../playback/map-data.js";
-import { ControlPlaneRow } from "./centre-card.js";
-import { Chip, type MapContext } from "./chip.js";
+import { capitalised } from "../../../base/words.ts";
+import { clusterName } from "../../playback/clusters.ts";
+import { clusterFailure, mapControlPlane, mapProcesses } from "../../playback/map-data.ts";
+import { ControlPlaneRow } from "./centre-card.tsx";
+import { Chip, type MapContext } from "./chip.tsx";
 
 interface ClusterProps {
   readonly map: MapContext;

@@ -15,13 +15,13 @@ import {
   type NodeInterior,
   nodeInterior,
   type Point,
-} from "../../playback/node-layout.js";
-import type { Playback } from "../../playback/playback.js";
-import { shownResources } from "../../playback/resources.js";
-import type { ClusterState } from "../../playback/state.js";
-import { podPhase } from "../../playback/state.js";
-import { NODE_LOOKS, type NodeLook, nodeLook, POD_STATUS } from "../../playback/status.js";
-import type { Palette } from "./palette.js";
+} from "../../playback/node-layout.ts";
+import type { Playback } from "../../playback/playback.ts";
+import { shownResources } from "../../playback/resources.ts";
+import type { ClusterState } from "../../playback/state.ts";
+import { podPhase } from "../../playback/state.ts";
+import { NODE_LOOKS, type NodeLook, nodeLook, POD_STATUS } from "../../playback/status.ts";
+import type { Palette } from "./palette.ts";
 
 /** A number is the index of the resource whose utilisation is shown. */
 export type Colouring = "health" | "workload" | number;

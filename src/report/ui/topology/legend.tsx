@@ -1,11 +1,11 @@
 /** Explains the shapes and colours of the nodes. */
 
-import { nameText } from "../../../base/words.js";
-import { colouredWorkloads } from "../../playback/node-layout.js";
-import { shownResources } from "../../playback/resources.js";
-import { NODE_LOOKS } from "../../playback/status.js";
-import { Chip, type MapContext } from "./chip.js";
-import type { Colouring } from "./draw-nodes.js";
+import { nameText } from "../../../base/words.ts";
+import { colouredWorkloads } from "../../playback/node-layout.ts";
+import { shownResources } from "../../playback/resources.ts";
+import { NODE_LOOKS } from "../../playback/status.ts";
+import { Chip, type MapContext } from "./chip.tsx";
+import type { Colouring } from "./draw-nodes.ts";
 
 interface LegendProps {
   readonly map: MapContext;

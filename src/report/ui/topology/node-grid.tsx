@@ -1,8 +1,8 @@
 /** The nodes of one centre. They are drawn on a canvas, which acts as a list box for the keyboard and screen readers. */
 
 import { useEffect, useId, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { countText } from "../../../base/words.js";
-import { podSelection } from "../../playback/clusters.js";
+import { countText } from "../../../base/words.ts";
+import { podSelection } from "../../playback/clusters.ts";
 import {
   cellAt,
   cellOrigin,
@@ -10,14 +10,14 @@ import {
   type GridLayout,
   gridLayout,
   type Point,
-} from "../../playback/node-layout.js";
-import { type Selection, selectionText } from "../../playback/selection.js";
-import { podPhase } from "../../playback/state.js";
-import { nodeStatus, POD_STATUS } from "../../playback/status.js";
-import { Tooltip } from "../common/controls.js";
-import { useSize } from "../common/use-size.js";
-import { interiorOf, NodePainter, type Scene } from "./draw-nodes.js";
-import { paletteIn } from "./palette.js";
+} from "../../playback/node-layout.ts";
+import { type Selection, selectionText } from "../../playback/selection.ts";
+import { podPhase } from "../../playback/state.ts";
+import { nodeStatus, POD_STATUS } from "../../playback/status.ts";
+import { Tooltip } from "../common/controls.tsx";
+import { useSize } from "../common/use-size.ts";
+import { interiorOf, NodePainter, type Scene } from "./draw-nodes.ts";
+import { paletteIn } from "./palette.ts";
 
 export interface NodeGridProps extends Omit<Scene, "layout"> {
   readonly centre: string;

@@ -5,10 +5,10 @@ import "./legend.css";
 import "./compact.css";
 import type { ComponentChildren } from "preact";
 import { useMemo, useState } from "preact/hooks";
-import { CHANGES_MAX } from "../../../base/playback/recording.js";
-import { durationText } from "../../../base/units/duration-text.js";
-import { SECOND } from "../../../base/units/time.js";
-import { clusterName, etcdSelection, isPodIn, textIn } from "../../playback/clusters.js";
+import { CHANGES_MAX } from "../../../base/playback/recording.ts";
+import { durationText } from "../../../base/units/duration-text.ts";
+import { SECOND } from "../../../base/units/time.ts";
+import { clusterName, etcdSelection, isPodIn, textIn } from "../../playback/clusters.ts";
 import {
   type MapCentre,
   mapCentres,
@@ -17,21 +17,21 @@ import {
   pendingText,
   quorumAlarm,
   withoutQuorum,
-} from "../../playback/map-data.js";
-import type { Playback } from "../../playback/playback.js";
-import { shownResources } from "../../playback/resources.js";
-import { indexOf, nodesIn, type Selection, selectionKey } from "../../playback/selection.js";
-import { stateAt } from "../../playback/state.js";
-import { HealthIcon } from "../common/badge.js";
-import { Select } from "../common/controls.js";
-import { useSize } from "../common/use-size.js";
-import { CentreCard } from "./centre-card.js";
-import { SideBySide, Stacked } from "./centres.js";
-import { Chip, type MapContext } from "./chip.js";
-import { ControlPlane } from "./cluster-header.js";
-import type { Colouring, Scene } from "./draw-nodes.js";
-import { Legend } from "./legend.js";
-import { NodeGrid } from "./node-grid.js";
+} from "../../playback/map-data.ts";
+import type { Playback } from "../../playback/playback.ts";
+import { shownResources } from "../../playback/resources.ts";
+import { indexOf, nodesIn, type Selection, selectionKey } from "../../playback/selection.ts";
+import { stateAt } from "../../playback/state.ts";
+import { HealthIcon } from "../common/badge.tsx";
+import { Select } from "../common/controls.tsx";
+import { useSize } from "../common/use-size.ts";
+import { CentreCard } from "./centre-card.tsx";
+import { SideBySide, Stacked } from "./centres.tsx";
+import { Chip, type MapContext } from "./chip.tsx";
+import { ControlPlane } from "./cluster-header.tsx";
+import type { Colouring, Scene } from "./draw-nodes.ts";
+import { Legend } from "./legend.tsx";
+import { NodeGrid } from "./node-grid.tsx";
 
 export interface TopologyProps {
   readonly playback: Playback;

@@ -2,11 +2,11 @@
 import "./verdict.css";
 import { type ComponentChildren, createContext } from "preact";
 import { useContext } from "preact/hooks";
-import { countText } from "../../../base/words.js";
-import type { LargeNumber, VerdictData } from "../../data/report.js";
-import { STATUS_LABELS } from "../../summary/prose.js";
-import { Badge, HealthIcon, STATUS_HEALTH } from "../common/badge.js";
-import { Prose } from "../common/prose.js";
+import { countText } from "../../../base/words.ts";
+import type { LargeNumber, VerdictData } from "../../data/report.ts";
+import { STATUS_LABELS } from "../../summary/prose.ts";
+import { Badge, HealthIcon, STATUS_HEALTH } from "../common/badge.tsx";
+import { Prose } from "../common/prose.tsx";
 
 /** Longer texts get a smaller font, so that the verdict keeps its height. */
 const LONG_HEADLINE = 96;

@@ -1,5 +1,5 @@
 /** The procedures of Kafka, RabbitMQ and NATS JetStream. */
-import type { ProcedureRow } from "../../schema/procedures.js";
+import type { ProcedureRow } from "../../schema/procedures.ts";
 
 const MIRROR_MAKER =
   "https://github.com/strimzi/strimzi-kafka-operator: documentation/modules/configuring/con-mm2-recovery.adoc";

@@ -1,5 +1,5 @@
 /** The procedures of etcd, ZooKeeper, Consul and Vault. */
-import type { ProcedureRow } from "../../schema/procedures.js";
+import type { ProcedureRow } from "../../schema/procedures.ts";
 
 const ETCD = "https://etcd.io/docs/v3.5/op-guide";
 const ZOOKEEPER =

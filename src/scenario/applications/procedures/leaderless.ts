@@ -1,5 +1,5 @@
 /** The procedures of stores that have no leader. */
-import type { ProcedureRow } from "../../schema/procedures.js";
+import type { ProcedureRow } from "../../schema/procedures.ts";
 
 const MINIO = "https://github.com/minio/docs";
 const CASSANDRA = "https://github.com/apache/cassandra: doc/modules/cassandra/pages/managing/operating";

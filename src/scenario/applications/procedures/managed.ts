@@ -2,7 +2,7 @@
  * The procedures of managed databases, each of which is a call of the provider's API. No provider lets its customers
  * change the quorum, so forceQuorum has no row.
  */
-import type { ProcedureRow } from "../../schema/procedures.js";
+import type { ProcedureRow } from "../../schema/procedures.ts";
 
 const RDS = "https://docs.aws.amazon.com/AmazonRDS/latest/UserGuide";
 const AWS_API = "https://docs.aws.amazon.com/AmazonRDS/latest/APIReference";

@@ -1,5 +1,5 @@
 /** The procedures of a MongoDB replica set, which has no standby cluster of its own. */
-import type { ProcedureRow } from "../../schema/procedures.js";
+import type { ProcedureRow } from "../../schema/procedures.ts";
 
 const DOCS = "https://www.mongodb.com/docs/manual";
 

@@ -1,5 +1,5 @@
 /** The procedures of MySQL and MariaDB. A standby cluster of Galera follows by ordinary replication. */
-import type { ProcedureRow } from "../../schema/procedures.js";
+import type { ProcedureRow } from "../../schema/procedures.ts";
 
 const PXC = "https://github.com/percona/pxc-docs";
 const NEW_PRIMARY =

@@ -1,5 +1,5 @@
 /** The procedures of Patroni and CloudNativePG, which make every change through their lock or their operator. */
-import type { ProcedureRow } from "../../schema/procedures.js";
+import type { ProcedureRow } from "../../schema/procedures.ts";
 
 const PATRONI = "https://github.com/patroni/patroni";
 const CNPG = "https://github.com/cloudnative-pg/cloudnative-pg";

@@ -1,5 +1,5 @@
 /** The procedures of PostgreSQL without a lock. Nothing tells a running primary that it has been replaced. */
-import type { ProcedureRow } from "../../schema/procedures.js";
+import type { ProcedureRow } from "../../schema/procedures.ts";
 
 const DOCS = "https://www.postgresql.org/docs/current";
 const REPMGR = "https://repmgr.org/docs/current";

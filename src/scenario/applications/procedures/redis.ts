@@ -1,5 +1,5 @@
 /** The procedures of Redis and Valkey, except in cluster mode. */
-import type { ProcedureRow } from "../../schema/procedures.js";
+import type { ProcedureRow } from "../../schema/procedures.ts";
 
 const DOCS = "https://github.com/redis/redis-doc";
 

@@ -1,5 +1,5 @@
 /** The procedures of Elasticsearch and CockroachDB. */
-import type { ProcedureRow } from "../../schema/procedures.js";
+import type { ProcedureRow } from "../../schema/procedures.ts";
 
 const ELASTIC = "https://github.com/elastic/elasticsearch/blob/8.17";
 const COCKROACH = "https://www.cockroachlabs.com/docs/stable";

@@ -3,9 +3,9 @@
  * clients, so the manifests do not show them. The profile takes the usual choice, which is exact for three nodes.
  * The time that clients need to notice a silent node is an estimate.
  */
-import type { ApplicationProfile } from "../../schema/applications.js";
-import { CASSANDRA_PROCEDURES } from "../procedures/leaderless.js";
-import { CHART_NAME, starts } from "./patterns.js";
+import type { ApplicationProfile } from "../../schema/applications.ts";
+import { CASSANDRA_PROCEDURES } from "../procedures/leaderless.ts";
+import { CHART_NAME, starts } from "./patterns.ts";
 
 const SIGNS = [starts("cassandra -f|scylla(?= +--)"), "^port 7000$", "^CASSANDRA_SEEDS=|^\\s*seed_provider:"];
 

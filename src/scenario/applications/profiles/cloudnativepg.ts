@@ -6,9 +6,9 @@
  * open sessions keep committing. It is skipped unless it fits into `stopDelay` (TryShuttingDownSmartFast). Versions
  * after 1.30 are assumed to do the same.
  */
-import { SECOND } from "../../../base/units/time.js";
-import { between, exactly, mechanism, type Profile } from "../mechanism.js";
-import { CLOUDNATIVEPG_PROCEDURES } from "../procedures/postgresql-managers.js";
+import { SECOND } from "../../../base/units/time.ts";
+import { between, exactly, mechanism, type Profile } from "../mechanism.ts";
+import { CLOUDNATIVEPG_PROCEDURES } from "../procedures/postgresql-managers.ts";
 
 const ISOLATION_CHECK_SINCE_MINOR = 27;
 const LEASE_RETRY_US = 2 * SECOND;

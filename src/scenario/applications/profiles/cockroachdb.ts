@@ -3,9 +3,9 @@
  * document up to 9 s. The profile assumes a replica of every range on every node, which is exact for three nodes.
  */
 
-import type { Profile } from "../mechanism.js";
-import { COCKROACHDB_PROCEDURES } from "../procedures/sharded.js";
-import { starts } from "./patterns.js";
+import type { Profile } from "../mechanism.ts";
+import { COCKROACHDB_PROCEDURES } from "../procedures/sharded.ts";
+import { starts } from "./patterns.ts";
 
 const SIGNS = [starts("cockroach start"), "^port 26257$", "--join[= ]"];
 

@@ -3,10 +3,10 @@
  * and only since version 1.10 (Server.Leave). Pre-vote came with version 1.20. The promotion time is an estimate. Stale
  * reads and DNS, which continue without a leader, are not modelled.
  */
-import type { Profile } from "../mechanism.js";
-import { CONSUL_PROCEDURES } from "../procedures/coordination.js";
-import { hashicorpRaft } from "./hashicorp-raft.js";
-import { starts } from "./patterns.js";
+import type { Profile } from "../mechanism.ts";
+import { CONSUL_PROCEDURES } from "../procedures/coordination.ts";
+import { hashicorpRaft } from "./hashicorp-raft.ts";
+import { starts } from "./patterns.ts";
 
 const SIGNS = [starts("consul agent"), "^port 8300$", "bootstrap[-_]expect"];
 

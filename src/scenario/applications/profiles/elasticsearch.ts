@@ -6,9 +6,9 @@
  * of the old one, and removes no node before its first cluster state has been published. That waits for the lost node
  * until `cluster.publish.timeout`. A node without `node.roles` has every role. The promotion time is an estimate.
  */
-import { between, exactly, mechanism, type Profile } from "../mechanism.js";
-import { ELASTICSEARCH_PROCEDURES } from "../procedures/sharded.js";
-import { starts } from "./patterns.js";
+import { between, exactly, mechanism, type Profile } from "../mechanism.ts";
+import { ELASTICSEARCH_PROCEDURES } from "../procedures/sharded.ts";
+import { starts } from "./patterns.ts";
 
 const IMAGE = "(^|/)(elasticsearch(-oss)?|opensearch)$";
 

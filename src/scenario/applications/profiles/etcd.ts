@@ -3,9 +3,9 @@
  * promotion time is an estimate.
  */
 
-import type { ApplicationProfile } from "../../schema/applications.js";
-import { ETCD_PROCEDURES } from "../procedures/coordination.js";
-import { starts } from "./patterns.js";
+import type { ApplicationProfile } from "../../schema/applications.ts";
+import { ETCD_PROCEDURES } from "../procedures/coordination.ts";
+import { starts } from "./patterns.ts";
 
 const SIGNS = [
   starts("etcd(?= +(\\\\ *)?-|\\s*$)"),

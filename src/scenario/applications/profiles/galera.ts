@@ -4,9 +4,9 @@
  * after `evs.suspect_timeout`, or at the latest after `evs.inactive_timeout`. Galera has no leader, so the simulated one
  * costs the same time as any other member. The time to install the new view is an estimate.
  */
-import { exactly, mechanism, type Profile } from "../mechanism.js";
-import { GALERA_PROCEDURES } from "../procedures/mysql.js";
-import { starts } from "./patterns.js";
+import { exactly, mechanism, type Profile } from "../mechanism.ts";
+import { GALERA_PROCEDURES } from "../procedures/mysql.ts";
+import { starts } from "./patterns.ts";
 
 const SIGNS = [starts("mysqld|mariadbd"), "^port 4567$", "gcomm://"];
 

@@ -6,9 +6,9 @@
  * The next candidate fails too if the first one has voted for itself in the same term, and they must wait for another
  * timer. With pre-vote, which came with version 1.7, a failed election starts no term and the second candidate wins.
  */
-import { type Micros, SECOND } from "../../../base/units/time.js";
-import { majorityOf } from "../../../cluster/applications/rules/quorum.js";
-import { distributionOf, type Mechanism, mechanism } from "../mechanism.js";
+import { type Micros, SECOND } from "../../../base/units/time.ts";
+import { majorityOf } from "../../../cluster/applications/rules/quorum.ts";
+import { distributionOf, type Mechanism, mechanism } from "../mechanism.ts";
 
 /** HeartbeatTimeout and ElectionTimeout in DefaultConfig. */
 const TIMEOUT_US = SECOND;

@@ -2,7 +2,7 @@
  * The write path of Loki and Mimir. A distributor needs two of a series' three ingesters. Zone-aware ingesters
  * are three StatefulSets that form one set.
  */
-import type { ApplicationProfile } from "../../schema/applications.js";
+import type { ApplicationProfile } from "../../schema/applications.ts";
 
 export const INGESTERS: ApplicationProfile = {
   name: "ingesters",

@@ -3,10 +3,10 @@
  * silent broker is noticed when its session expires, 18 s after a heartbeat, and heartbeats are 6 s apart. The
  * promotion time is an estimate.
  */
-import type { Profile } from "../mechanism.js";
-import { PARTITION_MECHANISM, RACKS_ARE_ZONES } from "../partitions.js";
-import { KAFKA_PROCEDURES } from "../procedures/brokers.js";
-import { CHART_NAME, starts } from "./patterns.js";
+import type { Profile } from "../mechanism.ts";
+import { PARTITION_MECHANISM, RACKS_ARE_ZONES } from "../partitions.ts";
+import { KAFKA_PROCEDURES } from "../procedures/brokers.ts";
+import { CHART_NAME, starts } from "./patterns.ts";
 
 const SIGNS = [
   starts("kafka-server-start\\S*|kafka\\.Kafka"),

@@ -3,10 +3,10 @@
  * heartbeats are 2 s apart. The same time is used for a lost controller, whose election is faster, because its
  * partitions wait for the fencing.
  */
-import type { Profile } from "../mechanism.js";
-import { PARTITION_MECHANISM, RACKS_ARE_ZONES } from "../partitions.js";
-import { KAFKA_PROCEDURES } from "../procedures/brokers.js";
-import { CHART_NAME, starts } from "./patterns.js";
+import type { Profile } from "../mechanism.ts";
+import { PARTITION_MECHANISM, RACKS_ARE_ZONES } from "../partitions.ts";
+import { KAFKA_PROCEDURES } from "../procedures/brokers.ts";
+import { CHART_NAME, starts } from "./patterns.ts";
 
 const SIGNS = [
   starts("kafka-server-start\\S*|kafka\\.Kafka"),

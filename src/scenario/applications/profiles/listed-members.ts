@@ -1,8 +1,8 @@
 /** Any other StatefulSet whose members list each other. Its timers are unknown, so those of etcd stand in. */
 
-import type { ApplicationProfile } from "../../schema/applications.js";
-import { LISTS_ITS_MEMBERS } from "../peers.js";
-import { ETCD } from "./etcd.js";
+import type { ApplicationProfile } from "../../schema/applications.ts";
+import { LISTS_ITS_MEMBERS } from "../peers.ts";
+import { ETCD } from "./etcd.ts";
 
 export const LISTED_MEMBERS: ApplicationProfile = {
   name: "listed-members",

@@ -4,9 +4,9 @@
  * server holds at least two drives of a set, up to eight servers.
  */
 
-import type { Profile } from "../mechanism.js";
-import { MINIO_PROCEDURES } from "../procedures/leaderless.js";
-import { starts } from "./patterns.js";
+import type { Profile } from "../mechanism.ts";
+import { MINIO_PROCEDURES } from "../procedures/leaderless.ts";
+import { starts } from "./patterns.ts";
 
 const SIGNS = [starts("minio server"), "^port 9000$", "https?://\\S*\\{\\d+\\.\\.\\.\\d+\\}"];
 

@@ -6,10 +6,10 @@
  *
  * The default write concern is `majority`, except with an arbiter, where it is 1. The promotion time is an estimate.
  */
-import { SECOND } from "../../../base/units/time.js";
-import { between, distributionOf, exactly, mechanism, type Profile } from "../mechanism.js";
-import { MONGODB_PROCEDURES } from "../procedures/mongodb.js";
-import { CHART_NAME, starts } from "./patterns.js";
+import { SECOND } from "../../../base/units/time.ts";
+import { between, distributionOf, exactly, mechanism, type Profile } from "../mechanism.ts";
+import { MONGODB_PROCEDURES } from "../procedures/mongodb.ts";
+import { CHART_NAME, starts } from "./patterns.ts";
 
 /** The default of replElectionTimeoutOffsetLimitFraction. */
 const ELECTION_OFFSET = 0.15;

@@ -1,6 +1,6 @@
 /** MySQL or MariaDB with asynchronous replicas. Nothing promotes a replica. */
-import type { ApplicationProfile } from "../../schema/applications.js";
-import { MYSQL_REPLICATION_PROCEDURES } from "../procedures/mysql.js";
+import type { ApplicationProfile } from "../../schema/applications.ts";
+import { MYSQL_REPLICATION_PROCEDURES } from "../procedures/mysql.ts";
 
 export const MYSQL_REPLICATION: ApplicationProfile = {
   name: "mysql-replication",

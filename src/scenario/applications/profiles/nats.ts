@@ -3,9 +3,9 @@
  * profile applies.
  */
 
-import type { ApplicationProfile } from "../../schema/applications.js";
-import { NATS_PROCEDURES } from "../procedures/brokers.js";
-import { starts } from "./patterns.js";
+import type { ApplicationProfile } from "../../schema/applications.ts";
+import { NATS_PROCEDURES } from "../procedures/brokers.ts";
+import { starts } from "./patterns.ts";
 
 const SIGNS = [starts("nats-server"), "^port 6222$", "nats(-route)?://\\S+:6222"];
 

@@ -12,10 +12,10 @@
  * gives up its role first (while_not_sync_standby). With `synchronous_mode: quorum`, any standby confirms.
  * Only a synchronous standby is promoted automatically (docs/replication_modes.rst, Synchronous mode).
  */
-import { SECOND } from "../../../base/units/time.js";
-import { between, mechanism, type Profile } from "../mechanism.js";
-import { PATRONI_PROCEDURES } from "../procedures/postgresql-managers.js";
-import { starts } from "./patterns.js";
+import { SECOND } from "../../../base/units/time.ts";
+import { between, mechanism, type Profile } from "../mechanism.ts";
+import { PATRONI_PROCEDURES } from "../procedures/postgresql-managers.ts";
+import { starts } from "./patterns.ts";
 
 /** The values that parse_bool in utils.py takes for true. */
 const TRUE = "true|on|yes|1";

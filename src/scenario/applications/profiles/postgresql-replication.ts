@@ -1,6 +1,6 @@
 /** Streaming replication without a failover manager. */
-import type { Profile } from "../mechanism.js";
-import { POSTGRESQL_REPLICATION_PROCEDURES } from "../procedures/postgresql.js";
+import type { Profile } from "../mechanism.ts";
+import { POSTGRESQL_REPLICATION_PROCEDURES } from "../procedures/postgresql.ts";
 
 export const POSTGRESQL_REPLICATION: Profile = {
   name: "postgresql-replication",

@@ -4,9 +4,9 @@
  * up a silent node after 75 % to 125 % of `net_ticktime`, and notices a closed connection at once. The promotion time
  * is an estimate.
  */
-import { distributionOf, exactly, mechanism, type Profile } from "../mechanism.js";
-import { RABBITMQ_PROCEDURES } from "../procedures/brokers.js";
-import { starts } from "./patterns.js";
+import { distributionOf, exactly, mechanism, type Profile } from "../mechanism.ts";
+import { RABBITMQ_PROCEDURES } from "../procedures/brokers.ts";
+import { starts } from "./patterns.ts";
 
 /** The key in rabbitmq.conf, or that of the library aten in advanced.config or among Erlang's arguments. */
 const POLL_INTERVAL = "(?:adaptive_failure_detector\\.|\\baten\\b[^\\]]*?\\b)poll_interval";

@@ -8,9 +8,9 @@
  * then miss it, because a process that had ended was noticed later than a silent node. A master hands over only if it is
  * configured to.
  */
-import { SECOND } from "../../../base/units/time.js";
-import { distributionOf, mechanism, type Profile } from "../mechanism.js";
-import { CHART_NAME, starts } from "./patterns.js";
+import { SECOND } from "../../../base/units/time.ts";
+import { distributionOf, mechanism, type Profile } from "../mechanism.ts";
+import { CHART_NAME, starts } from "./patterns.ts";
 
 /** NODE_CONNECTION_RETRIES_PER_TIMEOUT */
 const RECONNECTS_PER_TIMEOUT = 10;

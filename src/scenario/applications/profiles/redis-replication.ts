@@ -1,6 +1,6 @@
 /** Redis or Valkey with replicas but without Sentinel. Nothing promotes a replica. */
-import type { ApplicationProfile } from "../../schema/applications.js";
-import { REDIS_REPLICATION_PROCEDURES } from "../procedures/redis.js";
+import type { ApplicationProfile } from "../../schema/applications.ts";
+import { REDIS_REPLICATION_PROCEDURES } from "../procedures/redis.ts";
 
 export const REDIS_REPLICATION: ApplicationProfile = {
   name: "redis-replication",

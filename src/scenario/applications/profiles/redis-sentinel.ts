@@ -3,9 +3,9 @@
  * `down-after-milliseconds`. The promotion time was measured (tools/recordings/failover). A master that is
  * cut off keeps accepting writes unless `min-replicas-to-write` is set.
  */
-import type { ApplicationProfile } from "../../schema/applications.js";
-import { REDIS_SENTINEL_PROCEDURES } from "../procedures/redis.js";
-import { CHART_NAME } from "./patterns.js";
+import type { ApplicationProfile } from "../../schema/applications.ts";
+import { REDIS_SENTINEL_PROCEDURES } from "../procedures/redis.ts";
+import { CHART_NAME } from "./patterns.ts";
 
 export const REDIS_SENTINEL: ApplicationProfile = {
   name: "redis-sentinel",

@@ -6,9 +6,9 @@
  * The standby must reach more than half of the nodes other than the primary, which is at least half of all nodes.
  * The primary itself never steps down.
  */
-import type { ApplicationProfile } from "../../schema/applications.js";
-import { REPMGR_PROCEDURES } from "../procedures/postgresql.js";
-import { CHART_NAME } from "./patterns.js";
+import type { ApplicationProfile } from "../../schema/applications.ts";
+import { REPMGR_PROCEDURES } from "../procedures/postgresql.ts";
+import { CHART_NAME } from "./patterns.ts";
 
 export const REPMGR: ApplicationProfile = {
   name: "repmgr",

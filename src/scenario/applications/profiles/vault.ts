@@ -3,10 +3,10 @@
  * external storage, the holder of a lock there is active, and needs no other Vault pod. The lock's lifetime and the
  * promotion time are estimates.
  */
-import type { Profile } from "../mechanism.js";
-import { VAULT_PROCEDURES } from "../procedures/coordination.js";
-import { hashicorpRaft } from "./hashicorp-raft.js";
-import { starts } from "./patterns.js";
+import type { Profile } from "../mechanism.ts";
+import { VAULT_PROCEDURES } from "../procedures/coordination.ts";
+import { hashicorpRaft } from "./hashicorp-raft.ts";
+import { starts } from "./patterns.ts";
 
 const SIGNS = [starts("(vault|bao) server"), "^port 8201$", '^\\s*storage "raft"'];
 

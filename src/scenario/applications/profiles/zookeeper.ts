@@ -3,9 +3,9 @@
  * tick. The promotion time was measured (tools/recordings/failover).
  */
 
-import type { ApplicationProfile } from "../../schema/applications.js";
-import { ZOOKEEPER_PROCEDURES } from "../procedures/coordination.js";
-import { starts } from "./patterns.js";
+import type { ApplicationProfile } from "../../schema/applications.ts";
+import { ZOOKEEPER_PROCEDURES } from "../procedures/coordination.ts";
+import { starts } from "./patterns.ts";
 
 const SIGNS = [
   starts(

@@ -1,10 +1,10 @@
 /** The settings of Kafka, RabbitMQ and NATS. */
-import { present } from "../../../base/assert.js";
-import type { Field } from "../../../kube/read/field.js";
-import { namespaceOf } from "../../../kube/read/operators/custom-resources.js";
-import { podSpecOf } from "../../../kube/rules/workload-kinds.js";
-import { topicsIn } from "../partitions.js";
-import { ON } from "./reader.js";
+import { present } from "../../../base/assert.ts";
+import type { Field } from "../../../kube/read/field.ts";
+import { namespaceOf } from "../../../kube/read/operators/custom-resources.ts";
+import { podSpecOf } from "../../../kube/rules/workload-kinds.ts";
+import { topicsIn } from "../partitions.ts";
+import { ON } from "./reader.ts";
 import {
   countAt,
   type Finding,
@@ -18,7 +18,7 @@ import {
   type Store,
   stops,
   unreplicated,
-} from "./row.js";
+} from "./row.ts";
 
 const KAFKA = ["kafka", "kafka-zookeeper"];
 const BROKER_CONFIGS = "https://kafka.apache.org/documentation/#brokerconfigs";

@@ -1,16 +1,16 @@
 /** The settings of Rook's Ceph pools. Source: Documentation/CRDs/Block-Storage/ceph-block-pool-crd.md of rook/rook. */
 
-import { evenSpread } from "../../../cluster/applications/rules/quorum.js";
-import type { StoreRisk } from "../../../cluster/model/store-risks.js";
-import type { KubernetesObject } from "../../../kube/api/objects.js";
-import type { StorageClass } from "../../../kube/api/storage.js";
-import { groupOf } from "../../../kube/read/api-groups.js";
-import type { Field } from "../../../kube/read/field.js";
-import type { PodConfiguration } from "../../../kube/read/pod-configuration.js";
-import { usersOfClass } from "../../../kube/rules/storage-class-users.js";
-import type { Topology } from "../../../topology/topology.js";
-import type { RiskInput } from "../../schema/applications.js";
-import { countAt, nameOf } from "./row.js";
+import { evenSpread } from "../../../cluster/applications/rules/quorum.ts";
+import type { StoreRisk } from "../../../cluster/model/store-risks.ts";
+import type { KubernetesObject } from "../../../kube/api/objects.ts";
+import type { StorageClass } from "../../../kube/api/storage.ts";
+import { groupOf } from "../../../kube/read/api-groups.ts";
+import type { Field } from "../../../kube/read/field.ts";
+import type { PodConfiguration } from "../../../kube/read/pod-configuration.ts";
+import { usersOfClass } from "../../../kube/rules/storage-class-users.ts";
+import type { Topology } from "../../../topology/topology.ts";
+import type { RiskInput } from "../../schema/applications.ts";
+import { countAt, nameOf } from "./row.ts";
 
 const GROUP = "ceph.rook.io";
 

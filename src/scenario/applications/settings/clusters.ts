@@ -1,8 +1,8 @@
 /** The settings of sharded stores and of coordination services, and those that any store can have. */
-import { majorityOf } from "../../../cluster/applications/rules/quorum.js";
-import { toleratedServers } from "../../../kube/read/operators/minio.js";
-import { podSpecOf } from "../../../kube/rules/workload-kinds.js";
-import { OFF } from "./reader.js";
+import { majorityOf } from "../../../cluster/applications/rules/quorum.ts";
+import { toleratedServers } from "../../../kube/read/operators/minio.ts";
+import { podSpecOf } from "../../../kube/rules/workload-kinds.ts";
+import { OFF } from "./reader.ts";
 import {
   type Finding,
   ifSet,
@@ -15,7 +15,7 @@ import {
   stops,
   tolerating,
   unflushed,
-} from "./row.js";
+} from "./row.ts";
 
 const DYNAMO = "https://cassandra.apache.org/doc/latest/cassandra/architecture/dynamo.html";
 const CONSISTENCY = ["consistency", "(?<!(?:read|serial).?)(?:write_)?consistency(?:_level)?"] as const;

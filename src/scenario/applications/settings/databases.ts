@@ -1,9 +1,9 @@
 /** The settings of PostgreSQL, MySQL, MongoDB and Redis. */
 import { cumsum, range, sum } from "d3-array";
-import { ROLES } from "../../../cluster/applications/rules/model.js";
-import { majorityOf } from "../../../cluster/applications/rules/quorum.js";
-import { keyOfAny } from "../workloads.js";
-import { OFF, ON, type SettingsText } from "./reader.js";
+import { ROLES } from "../../../cluster/applications/rules/model.ts";
+import { majorityOf } from "../../../cluster/applications/rules/quorum.ts";
+import { keyOfAny } from "../workloads.ts";
+import { OFF, ON, type SettingsText } from "./reader.ts";
 import {
   barredMembers,
   type Finding,
@@ -19,7 +19,7 @@ import {
   unflushed,
   waitingFor,
   withoutFailover,
-} from "./row.js";
+} from "./row.ts";
 
 const POSTGRESQL = ["patroni", "cloudnativepg", "repmgr", "postgresql-replication"];
 const REDIS = ["redis-sentinel", "redis-replication", "redis-cluster"];

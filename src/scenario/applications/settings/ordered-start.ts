@@ -3,11 +3,11 @@
  * other members, a store whose pods were all deleted never starts again.
  */
 
-import { type Readiness, ROLES } from "../../../cluster/applications/rules/model.js";
-import { podSpecOf } from "../../../kube/rules/workload-kinds.js";
-import { endsWithPod } from "../data-storage.js";
-import { ON } from "./reader.js";
-import { type Finding, minorityOf, type SettingRow, type Store } from "./row.js";
+import { type Readiness, ROLES } from "../../../cluster/applications/rules/model.ts";
+import { podSpecOf } from "../../../kube/rules/workload-kinds.ts";
+import { endsWithPod } from "../data-storage.ts";
+import { ON } from "./reader.ts";
+import { type Finding, minorityOf, type SettingRow, type Store } from "./row.ts";
 
 /** Every check but `ping` needs a node that has booted, and the listeners open only then. */
 const RABBITMQ_HAS_BOOTED =

@@ -2,16 +2,16 @@
  * Reads a store's settings wherever users put them: in its pods, in its operator's resource, in companion resources and
  * in its clients. That text can hold credentials, so a reader returns only a small count or a word that the caller names.
  */
-import { isMapping } from "../../../base/units/plain-data.js";
-import type { KubernetesObject } from "../../../kube/api/objects.js";
-import type { Service } from "../../../kube/api/services.js";
+import { isMapping } from "../../../base/units/plain-data.ts";
+import type { KubernetesObject } from "../../../kube/api/objects.ts";
+import type { Service } from "../../../kube/api/services.ts";
 import {
   type PodConfiguration,
   type Setting,
   withoutComments,
-} from "../../../kube/read/pod-configuration.js";
-import { isScalable, subjectOf } from "../../../kube/rules/workload-kinds.js";
-import { type Address, addressesIn, isComment } from "../../evidence/addresses.js";
+} from "../../../kube/read/pod-configuration.ts";
+import { isScalable, subjectOf } from "../../../kube/rules/workload-kinds.ts";
+import { type Address, addressesIn, isComment } from "../../evidence/addresses.ts";
 
 export const ON = ["on", "true", "yes", "1"];
 export const OFF = ["off", "false", "no", "0"];

@@ -1,15 +1,15 @@
 /** The form of a row in the table of store settings, and the findings that several products share. */
 
 import { sum } from "d3-array";
-import { isDeepEqual } from "../../../base/units/plain-data.js";
-import { nameText } from "../../../base/words.js";
-import { ROLES, type Role } from "../../../cluster/applications/rules/model.js";
-import type { Field } from "../../../kube/read/field.js";
-import { APPLICATION_DEFAULTS } from "../../defaults.js";
-import type { ApplicationSettings, RiskInput } from "../../schema/applications.js";
-import { topicsIn } from "../partitions.js";
-import type { Workload } from "../workloads.js";
-import type { Connection, SettingsText } from "./reader.js";
+import { isDeepEqual } from "../../../base/units/plain-data.ts";
+import { nameText } from "../../../base/words.ts";
+import { ROLES, type Role } from "../../../cluster/applications/rules/model.ts";
+import type { Field } from "../../../kube/read/field.ts";
+import { APPLICATION_DEFAULTS } from "../../defaults.ts";
+import type { ApplicationSettings, RiskInput } from "../../schema/applications.ts";
+import { topicsIn } from "../partitions.ts";
+import type { Workload } from "../workloads.ts";
+import type { Connection, SettingsText } from "./reader.ts";
 
 export interface SettingRow {
   /** Without them, the row applies to every profile. */

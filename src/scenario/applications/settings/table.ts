@@ -4,20 +4,20 @@
  * it could change, with its worse reading if a rule can express that.
  */
 import { sum } from "d3-array";
-import { isDeepEqual } from "../../../base/units/plain-data.js";
-import { ROLES } from "../../../cluster/applications/rules/model.js";
-import type { Service } from "../../../kube/api/services.js";
-import { subjectOf } from "../../../kube/rules/workload-kinds.js";
-import type { Facts } from "../../evidence/facts.js";
-import type { ApplicationSettings, RiskInput } from "../../schema/applications.js";
-import type { Workload } from "../workloads.js";
-import { KAFKA_ROWS, NATS_ROWS, RABBITMQ_ROWS } from "./brokers.js";
-import { COMMON_ROWS, COORDINATION_ROWS, SHARDED_ROWS } from "./clusters.js";
-import { MONGODB_ROWS, MYSQL_ROWS, POSTGRESQL_ROWS, REDIS_ROWS } from "./databases.js";
-import { ORDERED_START_ROWS } from "./ordered-start.js";
-import { SettingsText } from "./reader.js";
-import type { Finding, SettingDoubt, SettingRow, Store } from "./row.js";
-import { VOLUME_ROWS } from "./volumes.js";
+import { isDeepEqual } from "../../../base/units/plain-data.ts";
+import { ROLES } from "../../../cluster/applications/rules/model.ts";
+import type { Service } from "../../../kube/api/services.ts";
+import { subjectOf } from "../../../kube/rules/workload-kinds.ts";
+import type { Facts } from "../../evidence/facts.ts";
+import type { ApplicationSettings, RiskInput } from "../../schema/applications.ts";
+import type { Workload } from "../workloads.ts";
+import { KAFKA_ROWS, NATS_ROWS, RABBITMQ_ROWS } from "./brokers.ts";
+import { COMMON_ROWS, COORDINATION_ROWS, SHARDED_ROWS } from "./clusters.ts";
+import { MONGODB_ROWS, MYSQL_ROWS, POSTGRESQL_ROWS, REDIS_ROWS } from "./databases.ts";
+import { ORDERED_START_ROWS } from "./ordered-start.ts";
+import { SettingsText } from "./reader.ts";
+import type { Finding, SettingDoubt, SettingRow, Store } from "./row.ts";
+import { VOLUME_ROWS } from "./volumes.ts";
 
 const ROWS = [
   POSTGRESQL_ROWS,

@@ -1,10 +1,10 @@
 /** Stores that may lose their data with their pods, although the simulation keeps it. */
 
-import { ROLES } from "../../../cluster/applications/rules/model.js";
-import type { StoreRisk } from "../../../cluster/model/store-risks.js";
-import { ANNOTATION_OPERATOR } from "../../../kube/api/well-known.js";
-import { dataStorageOf, dataVolumesOf } from "../data-storage.js";
-import { copiesOf, loses, type SettingRow } from "./row.js";
+import { ROLES } from "../../../cluster/applications/rules/model.ts";
+import type { StoreRisk } from "../../../cluster/model/store-risks.ts";
+import { ANNOTATION_OPERATOR } from "../../../kube/api/well-known.ts";
+import { dataStorageOf, dataVolumesOf } from "../data-storage.ts";
+import { copiesOf, loses, type SettingRow } from "./row.ts";
 
 const NO_VOLUME = "no persistent volume";
 

@@ -2,12 +2,12 @@
  * Finds the services outside the cluster that the manifests name. A setting may hold a credential, so its text serves
  * only to tell the services apart. An entry is named after its Service or its product.
  */
-import type { Service } from "../../../kube/api/services.js";
-import type { WorkloadObject } from "../../../kube/api/workloads.js";
-import type { PodConfiguration, Setting } from "../../../kube/read/pod-configuration.js";
-import { addressesIn, isComment } from "../../evidence/addresses.js";
-import { type InferredCall, isMonitoring, isOptional } from "../../evidence/infer-calls.js";
-import { nameOf, type ServiceGraph } from "../../evidence/service-graph.js";
+import type { Service } from "../../../kube/api/services.ts";
+import type { WorkloadObject } from "../../../kube/api/workloads.ts";
+import type { PodConfiguration, Setting } from "../../../kube/read/pod-configuration.ts";
+import { addressesIn, isComment } from "../../evidence/addresses.ts";
+import { type InferredCall, isMonitoring, isOptional } from "../../evidence/infer-calls.ts";
+import { nameOf, type ServiceGraph } from "../../evidence/service-graph.ts";
 
 export interface FoundExternal {
   readonly name: string;

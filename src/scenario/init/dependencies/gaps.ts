@@ -2,13 +2,13 @@
  * Finds where the manifests are silent about dependencies. A missing call makes a Service look safer than it is,
  * so each of these is stated as an assumption.
  */
-import type { Service } from "../../../kube/api/services.js";
-import type { WorkloadObject } from "../../../kube/api/workloads.js";
-import type { PodConfiguration, Setting } from "../../../kube/read/pod-configuration.js";
-import { managedBy } from "../../../kube/rules/workload-kinds.js";
-import { addressesIn, isComment } from "../../evidence/addresses.js";
-import { type InferredCalls, isDataStore, isMonitoring } from "../../evidence/infer-calls.js";
-import { nameOf, type ServiceGraph } from "../../evidence/service-graph.js";
+import type { Service } from "../../../kube/api/services.ts";
+import type { WorkloadObject } from "../../../kube/api/workloads.ts";
+import type { PodConfiguration, Setting } from "../../../kube/read/pod-configuration.ts";
+import { managedBy } from "../../../kube/rules/workload-kinds.ts";
+import { addressesIn, isComment } from "../../evidence/addresses.ts";
+import { type InferredCalls, isDataStore, isMonitoring } from "../../evidence/infer-calls.ts";
+import { nameOf, type ServiceGraph } from "../../evidence/service-graph.ts";
 
 /** Kubernetes calls these itself, or they only act on its API. */
 const PLATFORM_NAME = /(?:^|-)(?:webhooks?|admission|operator|controller-manager)(?:-|$)/;

@@ -1,14 +1,14 @@
 /** Keeps the provider's add-ons out of the objectives, as `check` keeps them out of its verdict. */
-import { addOnsOf } from "../../../kube/rules/add-ons.js";
-import { ownersOf, PodIndex } from "../../../kube/rules/pod-index.js";
-import { serviceClients } from "../../../kube/rules/service-clients.js";
-import { subjectOf } from "../../../kube/rules/workload-kinds.js";
-import { firstNames } from "../../applications/unrecognised.js";
-import { nameOf } from "../../evidence/service-graph.js";
-import { DEFAULT_RATE } from "../../invented-rates.js";
-import type { ClusterFacts } from "../facts.js";
-import { type Contribution, combined } from "../part.js";
-import { trafficPart } from "./traffic.js";
+import { addOnsOf } from "../../../kube/rules/add-ons.ts";
+import { ownersOf, PodIndex } from "../../../kube/rules/pod-index.ts";
+import { serviceClients } from "../../../kube/rules/service-clients.ts";
+import { subjectOf } from "../../../kube/rules/workload-kinds.ts";
+import { firstNames } from "../../applications/unrecognised.ts";
+import { nameOf } from "../../evidence/service-graph.ts";
+import { DEFAULT_RATE } from "../../invented-rates.ts";
+import type { ClusterFacts } from "../facts.ts";
+import { type Contribution, combined } from "../part.ts";
+import { trafficPart } from "./traffic.ts";
 
 export function trafficWithoutAddOnsPart(facts: ClusterFacts): Contribution {
   const except = addOnServices(facts);

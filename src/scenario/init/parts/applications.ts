@@ -1,7 +1,7 @@
 /** Switches on the recognition of applications that need a quorum or a primary. */
-import { rulesForReducedCopy } from "../derived-rules.js";
-import type { ClusterFacts } from "../facts.js";
-import type { Contribution } from "../part.js";
+import { rulesForReducedCopy } from "../derived-rules.ts";
+import type { ClusterFacts } from "../facts.ts";
+import type { Contribution } from "../part.ts";
 
 export function applicationsPart(facts: ClusterFacts): Contribution {
   const rules = facts.isCopied ? rulesForReducedCopy(facts) : [];

@@ -1,15 +1,15 @@
 /** Reads the control plane's settings from the command lines of its static pods, as kubeadm and RKE2 run them. */
 
-import { formatDuration, parseCompactDuration } from "../../../base/units/time.js";
-import { ETCD_VERSION_DEFAULT, settingsOfVersion } from "../../../etcd/versions.js";
-import type { Pod } from "../../../kube/api/pods.js";
-import { flagValue } from "../../../kube/read/command-flags.js";
-import { detectControlPlane } from "../../../kube/rules/control-plane-detection.js";
-import type { ControlPlaneInput } from "../../schema/control-plane.js";
-import type { ScenarioFields } from "../../schema/scenario.js";
-import type { ClusterFacts } from "../facts.js";
-import { type Contribution, combined } from "../part.js";
-import { hasOwnControlPlane } from "./control-plane.js";
+import { formatDuration, parseCompactDuration } from "../../../base/units/time.ts";
+import { ETCD_VERSION_DEFAULT, settingsOfVersion } from "../../../etcd/versions.ts";
+import type { Pod } from "../../../kube/api/pods.ts";
+import { flagValue } from "../../../kube/read/command-flags.ts";
+import { detectControlPlane } from "../../../kube/rules/control-plane-detection.ts";
+import type { ControlPlaneInput } from "../../schema/control-plane.ts";
+import type { ScenarioFields } from "../../schema/scenario.ts";
+import type { ClusterFacts } from "../facts.ts";
+import { type Contribution, combined } from "../part.ts";
+import { hasOwnControlPlane } from "./control-plane.ts";
 
 /** Returns the value of a scenario field, or undefined if the flag's value is not valid. */
 type Parse = (text: string) => unknown;

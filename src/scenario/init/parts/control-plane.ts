@@ -2,12 +2,12 @@
 import {
   type DetectedControlPlane,
   detectControlPlane,
-} from "../../../kube/rules/control-plane-detection.js";
-import { ETCD_DEFAULTS } from "../../defaults.js";
-import { controlPlaneFields, controlPlaneText } from "../../detected-control-plane.js";
-import type { ControlPlaneInput } from "../../schema/control-plane.js";
-import type { ClusterFacts } from "../facts.js";
-import type { Contribution } from "../part.js";
+} from "../../../kube/rules/control-plane-detection.ts";
+import { ETCD_DEFAULTS } from "../../defaults.ts";
+import { controlPlaneFields, controlPlaneText } from "../../detected-control-plane.ts";
+import type { ControlPlaneInput } from "../../schema/control-plane.ts";
+import type { ClusterFacts } from "../facts.ts";
+import type { Contribution } from "../part.ts";
 
 export function controlPlanePart({ nodes, own }: ClusterFacts): Contribution {
   const stated = own.cluster.controlPlane ?? {};

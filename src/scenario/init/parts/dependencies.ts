@@ -1,26 +1,26 @@
 /** The calls between workloads. Only names and positions are written, because a value may hold a credential. */
-import { counted } from "../../../base/text-table.js";
-import type { PodConfiguration, Setting } from "../../../kube/read/pod-configuration.js";
-import { subjectOf } from "../../../kube/rules/workload-kinds.js";
-import { firstNames } from "../../applications/unrecognised.js";
+import { counted } from "../../../base/text-table.ts";
+import type { PodConfiguration, Setting } from "../../../kube/read/pod-configuration.ts";
+import { subjectOf } from "../../../kube/rules/workload-kinds.ts";
+import { firstNames } from "../../applications/unrecognised.ts";
 import {
   type InferredCall,
   type InferredCalls,
   inferCalls,
   withEntries,
-} from "../../evidence/infer-calls.js";
-import { nameOf, type ServiceGraph, serviceGraph } from "../../evidence/service-graph.js";
-import { findExternal } from "../dependencies/external.js";
+} from "../../evidence/infer-calls.ts";
+import { nameOf, type ServiceGraph, serviceGraph } from "../../evidence/service-graph.ts";
+import { findExternal } from "../dependencies/external.ts";
 import {
   missingSources,
   servicesWithoutPods,
   uncalledServices,
   unknownStores,
   workloadsWithoutService,
-} from "../dependencies/gaps.js";
-import type { ClusterFacts } from "../facts.js";
-import { type Contribution, combined, type Guess } from "../part.js";
-import { externalEntries } from "./external.js";
+} from "../dependencies/gaps.ts";
+import type { ClusterFacts } from "../facts.ts";
+import { type Contribution, combined, type Guess } from "../part.ts";
+import { externalEntries } from "./external.ts";
 
 const FIELD = "workload.calls";
 

@@ -1,15 +1,15 @@
 /** Chooses the entry points from the Services of type LoadBalancer, the Ingresses and the Gateways. */
 
-import { CLOUD_PROVIDERS, type CloudProvider } from "../../../kube/api/cloud-providers.js";
-import type { Node } from "../../../kube/api/nodes.js";
-import type { RouteObject } from "../../../kube/api/routes.js";
-import type { ProviderName } from "../../../kube/providers/table.js";
-import { asksForCloud, cloudControllerFor, type Exposure, exposures } from "../../../kube/rules/exposure.js";
-import { ingressControllers, ingressEntryPoint } from "../../evidence/ingress-controllers.js";
-import { hasAnnouncer } from "../../evidence/service-addresses.js";
-import type { EntryPointInput } from "../../schema/entry-points.js";
-import type { ClusterFacts } from "../facts.js";
-import type { Contribution, Guess } from "../part.js";
+import { CLOUD_PROVIDERS, type CloudProvider } from "../../../kube/api/cloud-providers.ts";
+import type { Node } from "../../../kube/api/nodes.ts";
+import type { RouteObject } from "../../../kube/api/routes.ts";
+import type { ProviderName } from "../../../kube/providers/table.ts";
+import { asksForCloud, cloudControllerFor, type Exposure, exposures } from "../../../kube/rules/exposure.ts";
+import { ingressControllers, ingressEntryPoint } from "../../evidence/ingress-controllers.ts";
+import { hasAnnouncer } from "../../evidence/service-addresses.ts";
+import type { EntryPointInput } from "../../schema/entry-points.ts";
+import type { ClusterFacts } from "../facts.ts";
+import type { Contribution, Guess } from "../part.ts";
 
 /** The scheme of a Node's providerID, and the annotations that only this provider's controllers read. */
 const PROVIDER_MARKS: Readonly<

@@ -2,10 +2,10 @@
  * The entries of `spec.external`. No address tells whether a service has replicas in other zones, so each gets one zone.
  * The loss of that zone then fails until the user has confirmed the others.
  */
-import { firstNames } from "../../applications/unrecognised.js";
-import { EXTERNAL_PRESETS } from "../../external/presets.js";
-import type { FoundExternal } from "../dependencies/external.js";
-import type { Contribution } from "../part.js";
+import { firstNames } from "../../applications/unrecognised.ts";
+import { EXTERNAL_PRESETS } from "../../external/presets.ts";
+import type { FoundExternal } from "../dependencies/external.ts";
+import type { Contribution } from "../part.ts";
 
 /** An estimate for a product that has no preset. */
 const UNKNOWN_FAILOVER = "2m";

@@ -1,13 +1,13 @@
 /** The node autoscaler that the input shows: Karpenter, nodes that follow their pods, or node groups with a range of sizes. */
-import { listText } from "../../../base/words.js";
-import { LABEL_NODE_POOL } from "../../../kube/api/karpenter.js";
-import { nodeGroupOf } from "../../../kube/api/nodes.js";
-import { providerOfNode } from "../../../kube/providers/detect.js";
-import { PROVIDERS } from "../../../kube/providers/table.js";
-import type { NodeGroup } from "../../../kube/read/node-groups.js";
-import { type GroupInput, NODE_DEFAULTS } from "../../schema/autoscaling.js";
-import type { ClusterFacts } from "../facts.js";
-import type { Contribution, Guess } from "../part.js";
+import { listText } from "../../../base/words.ts";
+import { LABEL_NODE_POOL } from "../../../kube/api/karpenter.ts";
+import { nodeGroupOf } from "../../../kube/api/nodes.ts";
+import { providerOfNode } from "../../../kube/providers/detect.ts";
+import { PROVIDERS } from "../../../kube/providers/table.ts";
+import type { NodeGroup } from "../../../kube/read/node-groups.ts";
+import { type GroupInput, NODE_DEFAULTS } from "../../schema/autoscaling.ts";
+import type { ClusterFacts } from "../facts.ts";
+import type { Contribution, Guess } from "../part.ts";
 
 /** An estimate, which is fixed so that chance does not decide a finding. */
 const LAUNCH_TIME = NODE_DEFAULTS.provisioning.logNormal.median;

@@ -1,7 +1,7 @@
 /** The topology of a cluster whose node groups are described by an eksctl file or by Cluster API objects. */
-import type { NodeGroup } from "../../../kube/read/node-groups.js";
-import { scenarioName } from "../name.js";
-import type { Contribution } from "../part.js";
+import type { NodeGroup } from "../../../kube/read/node-groups.ts";
+import { scenarioName } from "../name.ts";
+import type { Contribution } from "../part.ts";
 
 /** Returns the zones that the groups name. If they name none, three are assumed, as eksctl creates. */
 export function zonesOfGroups(groups: readonly NodeGroup[]): string[] {

@@ -1,12 +1,12 @@
 /** The failures that the scenario tries, and the length and number of its runs. */
-import { formatDuration, HOUR, MINUTE, type Micros } from "../../../base/units/time.js";
-import type { Model } from "../../../cluster/model/model.js";
-import { isWorkload, workloadSize } from "../../../kube/rules/workload-kinds.js";
-import { settlingUs } from "../../../outages/settling.js";
-import type { FailureInput } from "../../schema/failures.js";
-import type { ClusterFacts } from "../facts.js";
-import type { Contribution } from "../part.js";
-import { QUESTION } from "../text.js";
+import { formatDuration, HOUR, MINUTE, type Micros } from "../../../base/units/time.ts";
+import type { Model } from "../../../cluster/model/model.ts";
+import { isWorkload, workloadSize } from "../../../kube/rules/workload-kinds.ts";
+import { settlingUs } from "../../../outages/settling.ts";
+import type { FailureInput } from "../../schema/failures.ts";
+import type { ClusterFacts } from "../facts.ts";
+import type { Contribution } from "../part.ts";
+import { QUESTION } from "../text.ts";
 
 export const BEFORE_FAILURE_US = 2 * MINUTE;
 /** Tainting the nodes of a very large zone takes hours, which a first run should not wait for. */

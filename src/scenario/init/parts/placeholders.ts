@@ -1,13 +1,13 @@
 /** Placeholders for the PriorityClasses and storage objects that the manifests use but do not define. */
-import { counted } from "../../../base/text-table.js";
-import type { KubernetesObject } from "../../../kube/api/objects.js";
-import { isNetworkStorage, isZoneLabel } from "../../../kube/api/provisioners.js";
-import type { Mapping } from "../../../kube/read/operators/manifest.js";
-import { assumedStorage } from "../../../kube/read/storage.js";
-import { SYSTEM_PRIORITY_CLASSES } from "../../../kube/rules/admission.js";
-import { podSpecOf } from "../../../kube/rules/workload-kinds.js";
-import type { ClusterFacts } from "../facts.js";
-import type { Contribution, Guess } from "../part.js";
+import { counted } from "../../../base/text-table.ts";
+import type { KubernetesObject } from "../../../kube/api/objects.ts";
+import { isNetworkStorage, isZoneLabel } from "../../../kube/api/provisioners.ts";
+import type { Mapping } from "../../../kube/read/operators/manifest.ts";
+import { assumedStorage } from "../../../kube/read/storage.ts";
+import { SYSTEM_PRIORITY_CLASSES } from "../../../kube/rules/admission.ts";
+import { podSpecOf } from "../../../kube/rules/workload-kinds.ts";
+import type { ClusterFacts } from "../facts.ts";
+import type { Contribution, Guess } from "../part.ts";
 
 /** The value of a PriorityClass that no pod of a snapshot reveals. It only has to be above the default of 0. */
 const ASSUMED_PRIORITY = 1000;

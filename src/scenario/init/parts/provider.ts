@@ -1,6 +1,6 @@
 /** Who repairs and upgrades the nodes. */
-import type { ClusterFacts } from "../facts.js";
-import type { Contribution } from "../part.js";
+import type { ClusterFacts } from "../facts.ts";
+import type { Contribution } from "../part.ts";
 
 export function providerPart({ provider, nodeUpgrades }: ClusterFacts): Contribution {
   if (provider === undefined) return {};

@@ -1,7 +1,7 @@
 /** The routing between the zones, which decides how long a failed link interrupts traffic. No manifest shows it. */
-import { ROUTING_DEFAULTS } from "../../defaults.js";
-import type { ClusterFacts } from "../facts.js";
-import type { Contribution } from "../part.js";
+import { ROUTING_DEFAULTS } from "../../defaults.ts";
+import type { ClusterFacts } from "../facts.ts";
+import type { Contribution } from "../part.ts";
 
 /** Cloud providers reroute between their zones by themselves, but publish no time for that. */
 const CLOUD_CONVERGENCE = "5s";

@@ -9,10 +9,10 @@
  * For example, three zones in one region give `anyNode`, `anyCentre` and `anyLink`. Two zones do not give `anyLink`, since
  * no third zone offers another route. An isolated zone is never covered, because its clients are isolated with it.
  */
-import type { FailureClass } from "../../../base/failures/failure-selectors.js";
-import type { Model } from "../../../cluster/model/model.js";
-import { isWorkload, subjectOf, workloadSize } from "../../../kube/rules/workload-kinds.js";
-import type { FailureInput } from "../../schema/failures.js";
+import type { FailureClass } from "../../../base/failures/failure-selectors.ts";
+import type { Model } from "../../../cluster/model/model.ts";
+import { isWorkload, subjectOf, workloadSize } from "../../../kube/rules/workload-kinds.ts";
+import type { FailureInput } from "../../schema/failures.ts";
 
 export interface SurvivableClass {
   readonly failureClass: FailureClass;

@@ -1,18 +1,18 @@
 /** What a table of services says that its manifests cannot: start-up times, calls, load and growth. */
 
-import { displayNamesIn } from "../../../base/display-names.js";
-import { formatDuration } from "../../../base/units/time.js";
-import { listText } from "../../../base/words.js";
-import { PodConfiguration } from "../../../kube/read/pod-configuration.js";
-import { subjectOf } from "../../../kube/rules/workload-kinds.js";
-import { keyOfAny } from "../../applications/workloads.js";
-import { nameOf, serviceGraph } from "../../evidence/service-graph.js";
-import { DEFAULT_RATE } from "../../invented-rates.js";
-import type { ClusterFacts } from "../facts.js";
-import { type Contribution, combined, type Guess } from "../part.js";
-import { DEFAULT_TARGET_PERCENT } from "../table/replicas.js";
-import type { TableService } from "../table/table.js";
-import { displayNamesPart } from "./display-names.js";
+import { displayNamesIn } from "../../../base/display-names.ts";
+import { formatDuration } from "../../../base/units/time.ts";
+import { listText } from "../../../base/words.ts";
+import { PodConfiguration } from "../../../kube/read/pod-configuration.ts";
+import { subjectOf } from "../../../kube/rules/workload-kinds.ts";
+import { keyOfAny } from "../../applications/workloads.ts";
+import { nameOf, serviceGraph } from "../../evidence/service-graph.ts";
+import { DEFAULT_RATE } from "../../invented-rates.ts";
+import type { ClusterFacts } from "../facts.ts";
+import { type Contribution, combined, type Guess } from "../part.ts";
+import { DEFAULT_TARGET_PERCENT } from "../table/replicas.ts";
+import type { TableService } from "../table/table.ts";
+import { displayNamesPart } from "./display-names.ts";
 
 export function tablePart(facts: ClusterFacts): Contribution {
   const { table } = facts;

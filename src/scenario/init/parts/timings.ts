@@ -1,14 +1,14 @@
 /** Each workload's start and readiness times, as the timestamps of its pods in a snapshot show them. */
-import { durationText } from "../../../base/units/duration-text.js";
-import { formatDuration, SECOND } from "../../../base/units/time.js";
-import { gracePeriodUs, type Pod } from "../../../kube/api/pods.js";
-import { missingControllers } from "../../../kube/rules/snapshot/controllers.js";
-import { topControllers } from "../../../kube/rules/snapshot/workloads.js";
-import { podSpecOf, subjectOf } from "../../../kube/rules/workload-kinds.js";
-import { CONTROLLER_MANAGER_DEFAULTS } from "../../defaults.js";
-import { durationUs } from "../../scalars.js";
-import type { ClusterFacts } from "../facts.js";
-import type { Contribution } from "../part.js";
+import { durationText } from "../../../base/units/duration-text.ts";
+import { formatDuration, SECOND } from "../../../base/units/time.ts";
+import { gracePeriodUs, type Pod } from "../../../kube/api/pods.ts";
+import { missingControllers } from "../../../kube/rules/snapshot/controllers.ts";
+import { topControllers } from "../../../kube/rules/snapshot/workloads.ts";
+import { podSpecOf, subjectOf } from "../../../kube/rules/workload-kinds.ts";
+import { CONTROLLER_MANAGER_DEFAULTS } from "../../defaults.ts";
+import { durationUs } from "../../scalars.ts";
+import type { ClusterFacts } from "../facts.ts";
+import type { Contribution } from "../part.ts";
 
 /**
  * A longer time than this is taken to come from a pod that lost its readiness later, or that waited for

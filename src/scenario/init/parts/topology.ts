@@ -1,11 +1,11 @@
 /** The zones and nodes. Node objects bring their own, so a topology is written only without them. */
-import { counted } from "../../../base/text-table.js";
-import { listText } from "../../../base/words.js";
-import { unlabelledNodeCount } from "../../../kube/read/snapshot.js";
-import type { ClusterFacts } from "../facts.js";
-import { hasRole, layoutTopology, type NodePool } from "../nodes.js";
-import type { Contribution, Guess } from "../part.js";
-import { nodeGroupsTopology } from "./node-groups.js";
+import { counted } from "../../../base/text-table.ts";
+import { listText } from "../../../base/words.ts";
+import { unlabelledNodeCount } from "../../../kube/read/snapshot.ts";
+import type { ClusterFacts } from "../facts.ts";
+import { hasRole, layoutTopology, type NodePool } from "../nodes.ts";
+import type { Contribution, Guess } from "../part.ts";
+import { nodeGroupsTopology } from "./node-groups.ts";
 
 export function topologyPart({ layout, nodes, nodeGroups, table }: ClusterFacts): Contribution {
   if (nodeGroups !== undefined) return nodeGroupsTopology(nodeGroups);

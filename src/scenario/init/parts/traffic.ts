@@ -1,11 +1,11 @@
 /** The requests that the Services receive, and the objective for their recovery. */
 
-import { isDeepEqual } from "../../../base/units/plain-data.js";
-import { hasAssumedObjectiveList } from "../../../migration/scenario.js";
-import { DEFAULT_RATE } from "../../invented-rates.js";
-import type { ScenarioSpec } from "../../schema/scenario.js";
-import type { ClusterFacts } from "../facts.js";
-import type { Contribution } from "../part.js";
+import { isDeepEqual } from "../../../base/units/plain-data.ts";
+import { hasAssumedObjectiveList } from "../../../migration/scenario.ts";
+import { DEFAULT_RATE } from "../../invented-rates.ts";
+import type { ScenarioSpec } from "../../schema/scenario.ts";
+import type { ClusterFacts } from "../facts.ts";
+import type { Contribution } from "../part.ts";
 
 export function trafficPart(): Contribution {
   return {

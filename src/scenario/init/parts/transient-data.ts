@@ -1,13 +1,13 @@
 /** The databases and brokers that lose their data with their pod. Without a backup, the empty pod serves. */
-import { topLevelObjects } from "../../../kube/rules/snapshot/workloads.js";
-import { isWorkload, managedBy, workloadSize } from "../../../kube/rules/workload-kinds.js";
-import { endsWithPod } from "../../applications/data-storage.js";
-import { dataStoreKind } from "../../applications/data-stores.js";
-import { firstNames } from "../../applications/unrecognised.js";
-import { workloadsOf } from "../../applications/workloads.js";
-import { nameOf } from "../../evidence/service-graph.js";
-import type { ClusterFacts } from "../facts.js";
-import type { Contribution } from "../part.js";
+import { topLevelObjects } from "../../../kube/rules/snapshot/workloads.ts";
+import { isWorkload, managedBy, workloadSize } from "../../../kube/rules/workload-kinds.ts";
+import { endsWithPod } from "../../applications/data-storage.ts";
+import { dataStoreKind } from "../../applications/data-stores.ts";
+import { firstNames } from "../../applications/unrecognised.ts";
+import { workloadsOf } from "../../applications/workloads.ts";
+import { nameOf } from "../../evidence/service-graph.ts";
+import type { ClusterFacts } from "../facts.ts";
+import type { Contribution } from "../part.ts";
 
 export function transientDataPart({ objects, configuration }: ClusterFacts): Contribution {
   const stores = topLevelObjects(objects)

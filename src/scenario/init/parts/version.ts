@@ -1,7 +1,7 @@
 /** The Kubernetes version: that of the nodes, or the newest one if they state none. */
-import { clusterVersionOf, NEWEST_KUBERNETES_VERSION } from "../../../kube/api/version.js";
-import type { ClusterFacts } from "../facts.js";
-import type { Contribution } from "../part.js";
+import { clusterVersionOf, NEWEST_KUBERNETES_VERSION } from "../../../kube/api/version.ts";
+import type { ClusterFacts } from "../facts.ts";
+import type { Contribution } from "../part.ts";
 
 export function versionPart({ nodes }: ClusterFacts): Contribution {
   const cluster = clusterVersionOf(nodes);

@@ -1,20 +1,20 @@
 /** Writes the runbooks of a study as actors, with a placeholder for each time, and says which stores they may not recover. */
-import { counted } from "../../../base/text-table.js";
-import type { Micros } from "../../../base/units/time.js";
-import { nameText } from "../../../base/words.js";
-import { hasPromotableReplica, recoverySteps } from "../../../cluster/applications/rules/recovery-steps.js";
-import { mean } from "../../../engine/variates.js";
-import { allSteps, FENCE_TIME } from "../../applications/runbook-steps.js";
-import { type DesignRunbook, triggerOf } from "../../designs/runbooks.js";
-import type { DesignStore } from "../../designs/stores.js";
-import { INHERIT } from "../../extends/inherited-times.js";
-import { variateUs } from "../../scalars.js";
-import type { ActorInput, StepInput } from "../../schema/actors.js";
-import { type Contribution, combined } from "../part.js";
-import { inline } from "../text.js";
-import { itemPaths, marked, onOneLine } from "./placeholder.js";
-import { PLACEHOLDERS } from "./placeholder-table.js";
-import { BACKUP, type Store } from "./stores.js";
+import { counted } from "../../../base/text-table.ts";
+import type { Micros } from "../../../base/units/time.ts";
+import { nameText } from "../../../base/words.ts";
+import { hasPromotableReplica, recoverySteps } from "../../../cluster/applications/rules/recovery-steps.ts";
+import { mean } from "../../../engine/variates.ts";
+import { allSteps, FENCE_TIME } from "../../applications/runbook-steps.ts";
+import { type DesignRunbook, triggerOf } from "../../designs/runbooks.ts";
+import type { DesignStore } from "../../designs/stores.ts";
+import { INHERIT } from "../../extends/inherited-times.ts";
+import { variateUs } from "../../scalars.ts";
+import type { ActorInput, StepInput } from "../../schema/actors.ts";
+import { type Contribution, combined } from "../part.ts";
+import { inline } from "../text.ts";
+import { itemPaths, marked, onOneLine } from "./placeholder.ts";
+import { PLACEHOLDERS } from "./placeholder-table.ts";
+import { BACKUP, type Store } from "./stores.ts";
 
 /** The placeholders for the times that people need. */
 export const TIMES = { decide: "25m", etcd: "12m", promote: "4m" } as const;

@@ -2,28 +2,28 @@
  * The questions that a reviewer asks about a study, each as a file that extends it. No file repeats a value of the
  * study, because the user will correct that only there. A value of its own is a placeholder.
  */
-import { assert } from "../../../base/assert.js";
-import { isDeepEqual } from "../../../base/units/plain-data.js";
-import { formatDuration, MINUTE } from "../../../base/units/time.js";
-import type { Model } from "../../../cluster/model/model.js";
-import type { TextFile } from "../../../kube/read/texts.js";
-import { firstMemberIn } from "../../applications/runbook-steps.js";
-import type { EtcdMembers } from "../../designs/arrangement.js";
-import type { DesignRunbook } from "../../designs/runbooks.js";
-import { INHERIT } from "../../extends/inherited-times.js";
-import { durationUs } from "../../scalars.js";
-import type { ScenarioFields } from "../../schema/scenario.js";
-import type { ClusterFacts } from "../facts.js";
-import { type Contribution, combined } from "../part.js";
-import { SCENARIO_FILE } from "../starter.js";
-import { scenarioText } from "../text.js";
-import { actorOf } from "./actors.js";
-import { clusterAlternatives } from "./cluster-alternatives.js";
-import { damagedData } from "./damaged-data.js";
-import { itemPaths, marked, onOneLine, REPLACE_LIST } from "./placeholder.js";
-import { PLACEHOLDERS } from "./placeholder-table.js";
-import { centresOf, type Site, spreadMembers } from "./sites.js";
-import type { Store } from "./stores.js";
+import { assert } from "../../../base/assert.ts";
+import { isDeepEqual } from "../../../base/units/plain-data.ts";
+import { formatDuration, MINUTE } from "../../../base/units/time.ts";
+import type { Model } from "../../../cluster/model/model.ts";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import { firstMemberIn } from "../../applications/runbook-steps.ts";
+import type { EtcdMembers } from "../../designs/arrangement.ts";
+import type { DesignRunbook } from "../../designs/runbooks.ts";
+import { INHERIT } from "../../extends/inherited-times.ts";
+import { durationUs } from "../../scalars.ts";
+import type { ScenarioFields } from "../../schema/scenario.ts";
+import type { ClusterFacts } from "../facts.ts";
+import { type Contribution, combined } from "../part.ts";
+import { SCENARIO_FILE } from "../starter.ts";
+import { scenarioText } from "../text.ts";
+import { actorOf } from "./actors.ts";
+import { clusterAlternatives } from "./cluster-alternatives.ts";
+import { damagedData } from "./damaged-data.ts";
+import { itemPaths, marked, onOneLine, REPLACE_LIST } from "./placeholder.ts";
+import { PLACEHOLDERS } from "./placeholder-table.ts";
+import { centresOf, type Site, spreadMembers } from "./sites.ts";
+import type { Store } from "./stores.ts";
 
 export interface Study {
   readonly spec: ScenarioFields;

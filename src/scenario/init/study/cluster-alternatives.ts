@@ -3,32 +3,32 @@
  * has only what the design changes. The times that the study has too are inherited, and the others are placeholders.
  */
 
-import { present } from "../../../base/assert.js";
-import { isScalable, subjectOf } from "../../../kube/rules/workload-kinds.js";
-import { ETCD_DEFAULTS } from "../../defaults.js";
-import { type Arrangement, inTurn, primaryCluster } from "../../designs/arrangement.js";
-import { designClusters } from "../../designs/clusters.js";
-import { designApplications, designData, designNetwork, designOverrides } from "../../designs/fields.js";
-import { type DesignInput, designInputOf } from "../../designs/input.js";
-import { acrossClustersOf } from "../../designs/replication.js";
-import type { DesignRunbook } from "../../designs/runbooks.js";
-import { type StoreChoice, storesOf } from "../../designs/stores.js";
-import { guaranteeingChoice } from "../../designs/synchronous.js";
-import { actionOf, INHERIT, timedAs } from "../../extends/inherited-times.js";
-import type { ActorInput, StepInput } from "../../schema/actors.js";
-import type { DataInput } from "../../schema/data.js";
-import { estimateLayout } from "../nodes.js";
-import { type Contribution, combined } from "../part.js";
-import { inline } from "../text.js";
-import { actors } from "./actors.js";
-import type { Alternative, Study } from "./alternatives.js";
-import { guaranteeNotes } from "./guarantees.js";
-import { nodePools } from "./infrastructure.js";
-import { itemPaths, marked, onOneLine } from "./placeholder.js";
-import { PLACEHOLDERS } from "./placeholder-table.js";
-import { backupPlaceOf, goalOf, runbooksWithBackups } from "./recovery.js";
-import { centresOf, homeOf } from "./sites.js";
-import { BACKUP, backupMarks, LAG } from "./stores.js";
+import { present } from "../../../base/assert.ts";
+import { isScalable, subjectOf } from "../../../kube/rules/workload-kinds.ts";
+import { ETCD_DEFAULTS } from "../../defaults.ts";
+import { type Arrangement, inTurn, primaryCluster } from "../../designs/arrangement.ts";
+import { designClusters } from "../../designs/clusters.ts";
+import { designApplications, designData, designNetwork, designOverrides } from "../../designs/fields.ts";
+import { type DesignInput, designInputOf } from "../../designs/input.ts";
+import { acrossClustersOf } from "../../designs/replication.ts";
+import type { DesignRunbook } from "../../designs/runbooks.ts";
+import { type StoreChoice, storesOf } from "../../designs/stores.ts";
+import { guaranteeingChoice } from "../../designs/synchronous.ts";
+import { actionOf, INHERIT, timedAs } from "../../extends/inherited-times.ts";
+import type { ActorInput, StepInput } from "../../schema/actors.ts";
+import type { DataInput } from "../../schema/data.ts";
+import { estimateLayout } from "../nodes.ts";
+import { type Contribution, combined } from "../part.ts";
+import { inline } from "../text.ts";
+import { actors } from "./actors.ts";
+import type { Alternative, Study } from "./alternatives.ts";
+import { guaranteeNotes } from "./guarantees.ts";
+import { nodePools } from "./infrastructure.ts";
+import { itemPaths, marked, onOneLine } from "./placeholder.ts";
+import { PLACEHOLDERS } from "./placeholder-table.ts";
+import { backupPlaceOf, goalOf, runbooksWithBackups } from "./recovery.ts";
+import { centresOf, homeOf } from "./sites.ts";
+import { BACKUP, backupMarks, LAG } from "./stores.ts";
 
 const ABOUT_NODES =
   "It keeps the nodes of that file. `seatrial plan --layouts` sizes them for this design, so its price can differ.";

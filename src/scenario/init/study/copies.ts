@@ -1,23 +1,23 @@
 /** The backups and the delayed replicas in a study of damaged data. A value is a placeholder unless the manifests show it. */
-import { formatDuration } from "../../../base/units/time.js";
-import { nameText } from "../../../base/words.js";
-import type { KubernetesObject } from "../../../kube/api/objects.js";
-import { subjectOf } from "../../../kube/rules/workload-kinds.js";
+import { formatDuration } from "../../../base/units/time.ts";
+import { nameText } from "../../../base/words.ts";
+import type { KubernetesObject } from "../../../kube/api/objects.ts";
+import { subjectOf } from "../../../kube/rules/workload-kinds.ts";
 import {
   copiesShownFor,
   delayOf,
   type ShownBackup,
   type ShownCopies,
-} from "../../evidence/cloudnativepg-copies.js";
-import { WRITES } from "../../invented-rates.js";
-import type { StepInput } from "../../schema/actors.js";
-import type { ClusterFacts } from "../facts.js";
-import { type Contribution, combined } from "../part.js";
-import type { Study } from "./alternatives.js";
-import { itemPaths, marked } from "./placeholder.js";
-import { PLACEHOLDERS } from "./placeholder-table.js";
-import { centresOf } from "./sites.js";
-import { BACKUP, COPY, copyMarks } from "./stores.js";
+} from "../../evidence/cloudnativepg-copies.ts";
+import { WRITES } from "../../invented-rates.ts";
+import type { StepInput } from "../../schema/actors.ts";
+import type { ClusterFacts } from "../facts.ts";
+import { type Contribution, combined } from "../part.ts";
+import type { Study } from "./alternatives.ts";
+import { itemPaths, marked } from "./placeholder.ts";
+import { PLACEHOLDERS } from "./placeholder-table.ts";
+import { centresOf } from "./sites.ts";
+import { BACKUP, COPY, copyMarks } from "./stores.ts";
 
 const RETENTION = "10d";
 const REPLAY = "20m";

@@ -5,21 +5,21 @@
  * For example, Patroni with a synchronous replica gets a backup, and a runbook that restores it, lets the primary write
  * alone, rebuilds the replicas, and makes the replication synchronous again.
  */
-import { listText, nameText } from "../../../base/words.js";
-import type { ApplicationModel } from "../../../cluster/applications/rules/model.js";
-import { ruleOf } from "../../../cluster/applications/rules/places.js";
-import { evenSpread } from "../../../cluster/applications/rules/quorum.js";
-import { canPerform } from "../../../cluster/applications/rules/recovery-steps.js";
-import { designStoreOf } from "../../designs/stores.js";
-import type { ActorInput, StepInput } from "../../schema/actors.js";
-import type { FailureInput } from "../../schema/failures.js";
-import { type Contribution, combined } from "../part.js";
-import { TIMES } from "./actors.js";
-import type { Alternative, Study } from "./alternatives.js";
-import { copiesFor, isDelayedReplica } from "./copies.js";
-import { itemPaths, marked, onOneLine, REPLACE_LIST } from "./placeholder.js";
-import { PLACEHOLDERS, RANSOMWARE } from "./placeholder-table.js";
-import { centresOf, homeOf, type Site } from "./sites.js";
+import { listText, nameText } from "../../../base/words.ts";
+import type { ApplicationModel } from "../../../cluster/applications/rules/model.ts";
+import { ruleOf } from "../../../cluster/applications/rules/places.ts";
+import { evenSpread } from "../../../cluster/applications/rules/quorum.ts";
+import { canPerform } from "../../../cluster/applications/rules/recovery-steps.ts";
+import { designStoreOf } from "../../designs/stores.ts";
+import type { ActorInput, StepInput } from "../../schema/actors.ts";
+import type { FailureInput } from "../../schema/failures.ts";
+import { type Contribution, combined } from "../part.ts";
+import { TIMES } from "./actors.ts";
+import type { Alternative, Study } from "./alternatives.ts";
+import { copiesFor, isDelayedReplica } from "./copies.ts";
+import { itemPaths, marked, onOneLine, REPLACE_LIST } from "./placeholder.ts";
+import { PLACEHOLDERS, RANSOMWARE } from "./placeholder-table.ts";
+import { centresOf, homeOf, type Site } from "./sites.ts";
 
 export const DAMAGED_DATA = {
   name: "damaged-data",

@@ -1,15 +1,15 @@
 /** Says in an alternative's file what its design does with the synchronous stores, and which losses can still cost writes. */
 
-import { counted } from "../../../base/text-table.js";
-import { listText, nameText } from "../../../base/words.js";
-import { type Arrangement, primaryCluster } from "../../designs/arrangement.js";
-import type { DesignInput } from "../../designs/input.js";
-import { acrossClustersOf, replicationOf } from "../../designs/replication.js";
-import type { StoreChoice } from "../../designs/stores.js";
-import { confirmsElsewhere, isSynchronous } from "../../designs/synchronous.js";
-import { type Contribution, combined, type Guess } from "../part.js";
-import { marked } from "./placeholder.js";
-import { PLACEHOLDERS } from "./placeholder-table.js";
+import { counted } from "../../../base/text-table.ts";
+import { listText, nameText } from "../../../base/words.ts";
+import { type Arrangement, primaryCluster } from "../../designs/arrangement.ts";
+import type { DesignInput } from "../../designs/input.ts";
+import { acrossClustersOf, replicationOf } from "../../designs/replication.ts";
+import type { StoreChoice } from "../../designs/stores.ts";
+import { confirmsElsewhere, isSynchronous } from "../../designs/synchronous.ts";
+import { type Contribution, combined, type Guess } from "../part.ts";
+import { marked } from "./placeholder.ts";
+import { PLACEHOLDERS } from "./placeholder-table.ts";
 
 /** Marks the modes that the design changes, and states which losses still cost writes. `rules` are those of its file. */
 export function guaranteeNotes(

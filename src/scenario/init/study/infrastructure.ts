@@ -1,15 +1,15 @@
 /** The nodes, links, routing and etcd members of a study. */
-import { assert } from "../../../base/assert.js";
-import { counted } from "../../../base/text-table.js";
-import { listText } from "../../../base/words.js";
-import { LABEL_ZONE } from "../../../kube/api/well-known.js";
-import type { ClusterFacts } from "../facts.js";
-import { layoutTopology, type NodePool, namedValues } from "../nodes.js";
-import { type Contribution, combined, type Guess } from "../part.js";
-import { selectorGuesses } from "../parts/topology.js";
-import { itemPaths, marked, onOneLine } from "./placeholder.js";
-import { PLACEHOLDERS } from "./placeholder-table.js";
-import { centresOf, type Site, spreadMembers } from "./sites.js";
+import { assert } from "../../../base/assert.ts";
+import { counted } from "../../../base/text-table.ts";
+import { listText } from "../../../base/words.ts";
+import { LABEL_ZONE } from "../../../kube/api/well-known.ts";
+import type { ClusterFacts } from "../facts.ts";
+import { layoutTopology, type NodePool, namedValues } from "../nodes.ts";
+import { type Contribution, combined, type Guess } from "../part.ts";
+import { selectorGuesses } from "../parts/topology.ts";
+import { itemPaths, marked, onOneLine } from "./placeholder.ts";
+import { PLACEHOLDERS } from "./placeholder-table.ts";
+import { centresOf, type Site, spreadMembers } from "./sites.ts";
 
 /** Light needs 5 µs for each kilometre of fibre, so these are 100 km and 2,000 km. */
 const ONE_WAY = { within: "500us", between: "10ms" } as const;

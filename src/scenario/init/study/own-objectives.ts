@@ -9,15 +9,15 @@
  * For example, `reports` may lose a day of data, and calls `warehouse` and `orders-db`. `orders` has no RPO, and calls `orders-db`
  * too. `warehouse` may then lose a day, and `orders-db` must still meet the study's RPO.
  */
-import type { Micros } from "../../../base/units/time.js";
-import { listText } from "../../../base/words.js";
-import type { Guess } from "../part.js";
-import { workloadOf } from "../parts/table.js";
-import type { ObjectiveColumn } from "../table/columns.js";
-import { profileColumnText } from "../table/row-kinds.js";
-import type { TableService } from "../table/table.js";
-import { unusedDurationColumns } from "../table/unused-durations.js";
-import { hasWriteLog, type Store } from "./stores.js";
+import type { Micros } from "../../../base/units/time.ts";
+import { listText } from "../../../base/words.ts";
+import type { Guess } from "../part.ts";
+import { workloadOf } from "../parts/table.ts";
+import type { ObjectiveColumn } from "../table/columns.ts";
+import { profileColumnText } from "../table/row-kinds.ts";
+import type { TableService } from "../table/table.ts";
+import { unusedDurationColumns } from "../table/unused-durations.ts";
+import { hasWriteLog, type Store } from "./stores.ts";
 
 export interface OwnBound {
   readonly of: string;

@@ -1,8 +1,8 @@
 /** The values of a study that only the user can know. `init` marks them in the file, and the web page asks for them. */
 
-import { valueAt } from "../../../base/units/plain-data.js";
-import type { Guess } from "../part.js";
-import { GUESSED_PROFILES } from "../table/databases.js";
+import { valueAt } from "../../../base/units/plain-data.ts";
+import type { Guess } from "../part.ts";
+import { GUESSED_PROFILES } from "../table/databases.ts";
 
 export const PLACEHOLDER_GROUPS = [
   "Study",

@@ -1,6 +1,6 @@
 /** Marks a value of a study that only the user can know. */
-import type { Contribution, Guess } from "../part.js";
-import type { Placeholder } from "./placeholder-table.js";
+import type { Contribution, Guess } from "../part.ts";
+import type { Placeholder } from "./placeholder-table.ts";
 
 /** It begins the comment of a line with a placeholder. */
 export const MARK = "REPLACE: ";

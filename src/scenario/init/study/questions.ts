@@ -1,20 +1,20 @@
 /** The failures that a study tries, and the objectives for them. */
-import { assert } from "../../../base/assert.js";
-import { formatDuration, MINUTE, type Micros, parseDuration } from "../../../base/units/time.js";
-import { listText, nameText } from "../../../base/words.js";
-import type { Model } from "../../../cluster/model/model.js";
-import { subjectOf } from "../../../kube/rules/workload-kinds.js";
-import type { FailureInput } from "../../schema/failures.js";
-import type { ScenarioFields } from "../../schema/scenario.js";
-import type { ClusterFacts } from "../facts.js";
-import { type Contribution, combined } from "../part.js";
-import { BEFORE_FAILURE_US, settlingOf } from "../parts/outage.js";
-import type { TableService } from "../table/table.js";
-import { type Callees, rpoBounds, rtoBounds } from "./own-objectives.js";
-import { itemPaths, marked, onOneLine } from "./placeholder.js";
-import { PLACEHOLDERS, type Placeholder } from "./placeholder-table.js";
-import { centresOf, type Site } from "./sites.js";
-import { hasWriteLog, type Store } from "./stores.js";
+import { assert } from "../../../base/assert.ts";
+import { formatDuration, MINUTE, type Micros, parseDuration } from "../../../base/units/time.ts";
+import { listText, nameText } from "../../../base/words.ts";
+import type { Model } from "../../../cluster/model/model.ts";
+import { subjectOf } from "../../../kube/rules/workload-kinds.ts";
+import type { FailureInput } from "../../schema/failures.ts";
+import type { ScenarioFields } from "../../schema/scenario.ts";
+import type { ClusterFacts } from "../facts.ts";
+import { type Contribution, combined } from "../part.ts";
+import { BEFORE_FAILURE_US, settlingOf } from "../parts/outage.ts";
+import type { TableService } from "../table/table.ts";
+import { type Callees, rpoBounds, rtoBounds } from "./own-objectives.ts";
+import { itemPaths, marked, onOneLine } from "./placeholder.ts";
+import { PLACEHOLDERS, type Placeholder } from "./placeholder-table.ts";
+import { centresOf, type Site } from "./sites.ts";
+import { hasWriteLog, type Store } from "./stores.ts";
 
 type Objective = NonNullable<ScenarioFields["objectives"]>[number];
 type Failures = Extract<Objective["under"], unknown[]>;

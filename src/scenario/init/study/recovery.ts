@@ -4,15 +4,15 @@
  * one that a step uses.
  */
 
-import { HOUR } from "../../../base/units/time.js";
-import type { Model } from "../../../cluster/model/model.js";
-import type { Arrangement, DesignGoal, LostPlace } from "../../designs/arrangement.js";
-import { type DesignInput, designInputOf } from "../../designs/input.js";
-import { type DesignRunbook, recoveriesOf } from "../../designs/runbooks.js";
-import { type DesignStore, designStoreOf } from "../../designs/stores.js";
-import { TIMES } from "./actors.js";
-import { centresOf, homeOf, type Site, spreadMembers } from "./sites.js";
-import { hasWriteLog, type Store } from "./stores.js";
+import { HOUR } from "../../../base/units/time.ts";
+import type { Model } from "../../../cluster/model/model.ts";
+import type { Arrangement, DesignGoal, LostPlace } from "../../designs/arrangement.ts";
+import { type DesignInput, designInputOf } from "../../designs/input.ts";
+import { type DesignRunbook, recoveriesOf } from "../../designs/runbooks.ts";
+import { type DesignStore, designStoreOf } from "../../designs/stores.ts";
+import { TIMES } from "./actors.ts";
+import { centresOf, homeOf, type Site, spreadMembers } from "./sites.ts";
+import { hasWriteLog, type Store } from "./stores.ts";
 
 /** The steps depend on whether a store has a size and a backup, and not on their values. */
 const ANY_COPY = { sizeBytes: 1, copyBytesPerSecond: 1 };

@@ -1,9 +1,9 @@
 /** The sites of an outage study, as the user names them. */
-import { present } from "../../../base/assert.js";
-import type { DisplayNames } from "../../../base/display-names.js";
-import { NAME_PATTERN } from "../../../base/name-pattern.js";
-import type { EtcdMembers } from "../../designs/arrangement.js";
-import { hashedName, type Named, named } from "../name.js";
+import { present } from "../../../base/assert.ts";
+import type { DisplayNames } from "../../../base/display-names.ts";
+import { NAME_PATTERN } from "../../../base/name-pattern.ts";
+import type { EtcdMembers } from "../../designs/arrangement.ts";
+import { hashedName, type Named, named } from "../name.ts";
 
 export interface Site {
   readonly name: string;

@@ -1,27 +1,27 @@
 /** The databases and brokers of a study: their products, their primaries and their replication. */
 
-import { listText, nameText } from "../../../base/words.js";
-import type { ApplicationModel } from "../../../cluster/applications/rules/model.js";
-import type { Model } from "../../../cluster/model/model.js";
-import { podSpecOf } from "../../../kube/rules/workload-kinds.js";
-import { imageName } from "../../applications/data-stores.js";
-import { settingsOf } from "../../applications/detect.js";
-import { standaloneApplication } from "../../applications/single-stores.js";
-import { unrecognised } from "../../applications/unrecognised.js";
-import { designStoreOf } from "../../designs/stores.js";
-import { ABOUT_WRITES, WRITES } from "../../invented-rates.js";
-import type { StepInput } from "../../schema/actors.js";
-import type { ApplicationSettings, ApplicationsInput } from "../../schema/applications.js";
-import type { ClusterFacts } from "../facts.js";
-import { type Contribution, combined, type Guess } from "../part.js";
-import { workloadOf } from "../parts/table.js";
-import { cellText } from "../table/cells.js";
-import { USUAL_PROFILES } from "../table/databases.js";
-import { profileColumnText } from "../table/row-kinds.js";
-import type { TableService } from "../table/table.js";
-import { itemPaths, MARK, marked } from "./placeholder.js";
-import { PLACEHOLDERS } from "./placeholder-table.js";
-import { centresOf, type Site } from "./sites.js";
+import { listText, nameText } from "../../../base/words.ts";
+import type { ApplicationModel } from "../../../cluster/applications/rules/model.ts";
+import type { Model } from "../../../cluster/model/model.ts";
+import { podSpecOf } from "../../../kube/rules/workload-kinds.ts";
+import { imageName } from "../../applications/data-stores.ts";
+import { settingsOf } from "../../applications/detect.ts";
+import { standaloneApplication } from "../../applications/single-stores.ts";
+import { unrecognised } from "../../applications/unrecognised.ts";
+import { designStoreOf } from "../../designs/stores.ts";
+import { ABOUT_WRITES, WRITES } from "../../invented-rates.ts";
+import type { StepInput } from "../../schema/actors.ts";
+import type { ApplicationSettings, ApplicationsInput } from "../../schema/applications.ts";
+import type { ClusterFacts } from "../facts.ts";
+import { type Contribution, combined, type Guess } from "../part.ts";
+import { workloadOf } from "../parts/table.ts";
+import { cellText } from "../table/cells.ts";
+import { USUAL_PROFILES } from "../table/databases.ts";
+import { profileColumnText } from "../table/row-kinds.ts";
+import type { TableService } from "../table/table.ts";
+import { itemPaths, MARK, marked } from "./placeholder.ts";
+import { PLACEHOLDERS } from "./placeholder-table.ts";
+import { centresOf, type Site } from "./sites.ts";
 
 type Rule = NonNullable<ApplicationsInput["rules"]>[number];
 

@@ -3,37 +3,37 @@
  * and compiles the cluster, and then derives the replication, the runbooks and the objectives from that model.
  */
 
-import type { Problem } from "../../../base/problem.js";
-import { formatDuration } from "../../../base/units/time.js";
-import { nameText } from "../../../base/words.js";
-import type { Model } from "../../../cluster/model/model.js";
-import type { ScenarioFields } from "../../schema/scenario.js";
-import type { ClusterFacts } from "../facts.js";
-import { compileFields } from "../fields.js";
-import { type Contribution, combined, type Guess, mergedFields, type Part } from "../part.js";
-import { trafficWithoutAddOnsPart } from "../parts/add-ons.js";
-import { controlPlanePart } from "../parts/control-plane.js";
-import { displayNamesPart } from "../parts/display-names.js";
-import { entryPointsPart } from "../parts/entry-points.js";
-import { routingPart } from "../parts/routing.js";
-import { topologyPart } from "../parts/topology.js";
-import { transientDataPart } from "../parts/transient-data.js";
-import type { InputErrors, Source } from "../source.js";
+import type { Problem } from "../../../base/problem.ts";
+import { formatDuration } from "../../../base/units/time.ts";
+import { nameText } from "../../../base/words.ts";
+import type { Model } from "../../../cluster/model/model.ts";
+import type { ScenarioFields } from "../../schema/scenario.ts";
+import type { ClusterFacts } from "../facts.ts";
+import { compileFields } from "../fields.ts";
+import { type Contribution, combined, type Guess, mergedFields, type Part } from "../part.ts";
+import { trafficWithoutAddOnsPart } from "../parts/add-ons.ts";
+import { controlPlanePart } from "../parts/control-plane.ts";
+import { displayNamesPart } from "../parts/display-names.ts";
+import { entryPointsPart } from "../parts/entry-points.ts";
+import { routingPart } from "../parts/routing.ts";
+import { topologyPart } from "../parts/topology.ts";
+import { transientDataPart } from "../parts/transient-data.ts";
+import type { InputErrors, Source } from "../source.ts";
 import {
   CLUSTER_PARTS,
   objectsOf,
   SCENARIO_FILE,
   type StarterScenario,
   starterScenario,
-} from "../starter.js";
-import { TRIAL_US } from "../trial.js";
-import { actors, runbookUs, runbookWarnings } from "./actors.js";
-import { furtherQuestions, type Question } from "./alternatives.js";
-import { infrastructure, otherZoneWarnings } from "./infrastructure.js";
-import { ignoredColumns, unmeasuredRpos, unreadObjectives, unsettledRpos } from "./own-objectives.js";
-import { failures, looseRtos, objectives, untestedColumns } from "./questions.js";
-import { studyRunbooks } from "./recovery.js";
-import { centresOf, type Site } from "./sites.js";
+} from "../starter.ts";
+import { TRIAL_US } from "../trial.ts";
+import { actors, runbookUs, runbookWarnings } from "./actors.ts";
+import { furtherQuestions, type Question } from "./alternatives.ts";
+import { infrastructure, otherZoneWarnings } from "./infrastructure.ts";
+import { ignoredColumns, unmeasuredRpos, unreadObjectives, unsettledRpos } from "./own-objectives.ts";
+import { failures, looseRtos, objectives, untestedColumns } from "./questions.ts";
+import { studyRunbooks } from "./recovery.ts";
+import { centresOf, type Site } from "./sites.ts";
 import {
   guessedRules,
   profileMarks,
@@ -42,9 +42,9 @@ import {
   storeData,
   storeRules,
   studyStores,
-} from "./stores.js";
-import { unappliedLocations } from "./unapplied-locations.js";
-import { calleesIn, users } from "./users.js";
+} from "./stores.ts";
+import { unappliedLocations } from "./unapplied-locations.ts";
+import { calleesIn, users } from "./users.ts";
 
 const REPLACED_PARTS: readonly Part[] = [
   topologyPart,

@@ -1,10 +1,10 @@
 /** Says which rows a study spreads over all centres, although the table may restrict them. */
-import { listText } from "../../../base/words.js";
-import type { Guess } from "../part.js";
-import { cellText } from "../table/cells.js";
-import type { UnappliedLocation } from "../table/locations.js";
-import type { TableService } from "../table/table.js";
-import { centresOf, type Site } from "./sites.js";
+import { listText } from "../../../base/words.ts";
+import type { Guess } from "../part.ts";
+import { cellText } from "../table/cells.ts";
+import type { UnappliedLocation } from "../table/locations.ts";
+import type { TableService } from "../table/table.ts";
+import { centresOf, type Site } from "./sites.ts";
 
 /** A cell that names nothing known is stated beside the verdict. One that names a centre or a site prevents a PASS. */
 export function unappliedLocations(table: readonly TableService[], sites: readonly Site[]): Guess[] {

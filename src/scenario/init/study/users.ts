@@ -1,18 +1,18 @@
 /** Which Services the users of a study call, how they reach the centres, and how busy they keep the pods. */
-import { present } from "../../../base/assert.js";
-import { listText } from "../../../base/words.js";
-import type { Model } from "../../../cluster/model/model.js";
-import { PodConfiguration } from "../../../kube/read/pod-configuration.js";
-import { subjectOf } from "../../../kube/rules/workload-kinds.js";
-import { nameOf, serviceGraph } from "../../evidence/service-graph.js";
-import { ABOUT_REQUESTS, DEFAULT_RATE } from "../../invented-rates.js";
-import type { ClusterFacts } from "../facts.js";
-import { type Contribution, combined } from "../part.js";
-import { entryPointsPart } from "../parts/entry-points.js";
-import type { Callees } from "./own-objectives.js";
-import { itemPaths, MARK, marked } from "./placeholder.js";
-import { PLACEHOLDERS } from "./placeholder-table.js";
-import type { Site } from "./sites.js";
+import { present } from "../../../base/assert.ts";
+import { listText } from "../../../base/words.ts";
+import type { Model } from "../../../cluster/model/model.ts";
+import { PodConfiguration } from "../../../kube/read/pod-configuration.ts";
+import { subjectOf } from "../../../kube/rules/workload-kinds.ts";
+import { nameOf, serviceGraph } from "../../evidence/service-graph.ts";
+import { ABOUT_REQUESTS, DEFAULT_RATE } from "../../invented-rates.ts";
+import type { ClusterFacts } from "../facts.ts";
+import { type Contribution, combined } from "../part.ts";
+import { entryPointsPart } from "../parts/entry-points.ts";
+import type { Callees } from "./own-objectives.ts";
+import { itemPaths, MARK, marked } from "./placeholder.ts";
+import { PLACEHOLDERS } from "./placeholder-table.ts";
+import type { Site } from "./sites.ts";
 
 const DNS_NAME = "global-dns";
 const TTL = "45s";

@@ -1,7 +1,7 @@
 /** Resolves the names in the column "calls" of a table of services. */
-import { hashedName, named, spellingOf } from "../name.js";
-import { given } from "./cells.js";
-import { type ServiceRow, STEMS } from "./rows.js";
+import { hashedName, named, spellingOf } from "../name.ts";
+import { given } from "./cells.ts";
+import { type ServiceRow, STEMS } from "./rows.ts";
 
 export interface RowCalls {
   readonly calls: readonly { readonly to: string; readonly fraction?: string }[];

@@ -1,6 +1,6 @@
 /** Reads the texts, names and percentages in the cells of a table of services. */
-import type { CsvRow } from "../../../kube/read/csv.js";
-import type { ColumnName } from "./columns.js";
+import type { CsvRow } from "../../../kube/read/csv.ts";
+import type { ColumnName } from "./columns.ts";
 
 /** Receives a warning about a cell of the row that is being read. */
 export type WarnOfRow = (column: ColumnName, message: string) => void;

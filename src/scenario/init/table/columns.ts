@@ -2,11 +2,11 @@
  * Recognises the columns of a table of services by the words of their headers. Every word must be known, so that
  * "CPU limit" or "Total memory" is never taken for the request of one pod.
  */
-import { HOUR, SECOND } from "../../../base/units/time.js";
-import { TIME_UNITS } from "../../../base/units/time-words.js";
-import { halfWidth } from "../../../kube/read/chinese-cells.js";
-import { splitHeader, type TimeFormat } from "../../../kube/read/time-formats.js";
-import { withEnglishWords } from "./chinese-words.js";
+import { HOUR, SECOND } from "../../../base/units/time.ts";
+import { TIME_UNITS } from "../../../base/units/time-words.ts";
+import { halfWidth } from "../../../kube/read/chinese-cells.ts";
+import { splitHeader, type TimeFormat } from "../../../kube/read/time-formats.ts";
+import { withEnglishWords } from "./chinese-words.ts";
 
 export const REQUIRED_COLUMNS = ["name", "replicas", "cpu", "memory"];
 

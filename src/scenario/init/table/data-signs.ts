@@ -8,11 +8,11 @@
  *
  * Both cells of `ledger` are such signs. `orders` has none, because its description only says what it uses.
  */
-import type { CsvRow } from "../../../kube/read/csv.js";
-import type { QuotedCell } from "./cells.js";
-import { storeIn } from "./databases.js";
-import { isBlank, isNegative } from "./plain-cells.js";
-import { technologyOf } from "./technologies.js";
+import type { CsvRow } from "../../../kube/read/csv.ts";
+import type { QuotedCell } from "./cells.ts";
+import { storeIn } from "./databases.ts";
+import { isBlank, isNegative } from "./plain-cells.ts";
+import { technologyOf } from "./technologies.ts";
 
 const STATEFUL = /^(?:stateful(?: ?set)?|sts|有状态)$/i;
 const YES = /^(?:y|yes|true|x|ja|oui|s[ií]|是|有|[✓✔√])$/i;

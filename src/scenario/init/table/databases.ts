@@ -5,7 +5,7 @@
  * A text is a store's if it has a product or a word for a database, and no word for a tool. Any other word is ignored.
  * "orders-db", "Oracle RAC" and "Kundendatenbank" are stores, and "postgres-exporter" and "db-migrator" are not.
  */
-import { isDataStoreName } from "../../applications/data-stores.js";
+import { isDataStoreName } from "../../applications/data-stores.ts";
 
 /** The most common way to replicate each product whose profile has another name. */
 export const USUAL_PROFILES: ReadonlyMap<string, string> = new Map([

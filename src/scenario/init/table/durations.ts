@@ -5,10 +5,10 @@
  * Every number of the cell must therefore be explained: by a unit, or as the number of a class. "Tier 1 (15 min)" is 900
  * seconds, "Tier 1" and "Gold" are classes, and any other text, such as "15 mionaid", "2-4h" or "Sync", is unclear.
  */
-import { parseDuration, SECOND } from "../../../base/units/time.js";
-import { unitAtStart, withDigits } from "../../../base/units/time-words.js";
-import { clockSeconds, type TimeFormat } from "../../../kube/read/time-formats.js";
-import { isClassName } from "./classes.js";
+import { parseDuration, SECOND } from "../../../base/units/time.ts";
+import { unitAtStart, withDigits } from "../../../base/units/time-words.ts";
+import { clockSeconds, type TimeFormat } from "../../../kube/read/time-formats.ts";
+import { isClassName } from "./classes.ts";
 
 /** An objective is an upper bound anyway. */
 const AT_MOST = /^(?:r[tp]o\s*:?|[<≤≦≈~]=?|max\.?|up to|within|до|不超过|小于|\s)+|\s*(?:以内|内)$/g;

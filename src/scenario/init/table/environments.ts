@@ -2,12 +2,12 @@
  * Chooses one environment of a table that has a row for each environment of a service. A study is about one cluster, so
  * the rows of production are read, unless `--environment` names another.
  */
-import { PRODUCTION } from "../../../base/check/production-name.js";
-import { listText } from "../../../base/words.js";
-import type { CsvRow } from "../../../kube/read/csv.js";
-import type { Problems } from "../../../kube/read/problems.js";
-import { columnNames } from "./columns.js";
-import { layoutOf, uncheckedRows } from "./layout.js";
+import { PRODUCTION } from "../../../base/check/production-name.ts";
+import { listText } from "../../../base/words.ts";
+import type { CsvRow } from "../../../kube/read/csv.ts";
+import type { Problems } from "../../../kube/read/problems.ts";
+import { columnNames } from "./columns.ts";
+import { layoutOf, uncheckedRows } from "./layout.ts";
 
 /** 预生产, 准生产 and 非生产 are not production. */
 const CHINESE_PRODUCTION = /^(?:生[产產]|正式|线上)/;

@@ -3,8 +3,8 @@
  * numbers were forgotten, and a missing service would make a plan too small. A row with only a name is therefore a
  * heading only if it is written unlike the services, or like the heading with which the table opens.
  */
-import { type CsvRow, TOTALS } from "../../../kube/read/csv.js";
-import { textsOf } from "./cells.js";
+import { type CsvRow, TOTALS } from "../../../kube/read/csv.ts";
+import { textsOf } from "./cells.ts";
 
 interface PossibleHeading {
   readonly line: number;

@@ -8,9 +8,9 @@
  *
  * Here "Service" has the names, "Application" is not used, and "Technology" gives the profiles.
  */
-import { type CsvRow, csvRows } from "../../../kube/read/csv.js";
-import { Problems } from "../../../kube/read/problems.js";
-import { hasChinese } from "./chinese-words.js";
+import { type CsvRow, csvRows } from "../../../kube/read/csv.ts";
+import { Problems } from "../../../kube/read/problems.ts";
+import { hasChinese } from "./chinese-words.ts";
 import {
   columnNames,
   isApplicationHeader,
@@ -18,10 +18,10 @@ import {
   isTechnologyHeader,
   REQUIRED_COLUMNS,
   saysTechnology,
-} from "./columns.js";
-import { isBlank, plainCell } from "./plain-cells.js";
-import { isGeneralKind, technologyOf } from "./technologies.js";
-import { hasCalls, hasTechnologies } from "./unknown-headers.js";
+} from "./columns.ts";
+import { isBlank, plainCell } from "./plain-cells.ts";
+import { isGeneralKind, technologyOf } from "./technologies.ts";
+import { hasCalls, hasTechnologies } from "./unknown-headers.ts";
 
 interface TableColumn {
   readonly header: string;

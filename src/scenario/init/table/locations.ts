@@ -5,13 +5,13 @@
  * A cell is applied only if all its words are known, because another word can reverse its meaning. With the site `city` of the
  * centres `a` and `b`, "A only" and "City (A)" are `a`, "City" is both, and "not A" is left to the user.
  */
-import { listText } from "../../../base/words.js";
-import type { CsvRow } from "../../../kube/read/csv.js";
-import type { Problems } from "../../../kube/read/problems.js";
-import { spellingOf } from "../name.js";
-import { centresOf, type Site } from "../study/sites.js";
-import type { QuotedCell } from "./cells.js";
-import { isBlank, isNegative } from "./plain-cells.js";
+import { listText } from "../../../base/words.ts";
+import type { CsvRow } from "../../../kube/read/csv.ts";
+import type { Problems } from "../../../kube/read/problems.ts";
+import { spellingOf } from "../name.ts";
+import { centresOf, type Site } from "../study/sites.ts";
+import type { QuotedCell } from "./cells.ts";
+import { isBlank, isNegative } from "./plain-cells.ts";
 
 export interface RowLocations {
   /** It is undefined if the row may run in every centre. */

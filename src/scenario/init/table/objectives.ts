@@ -1,13 +1,13 @@
 /** Reads the RTOs and RPOs of a row in a table of services. */
 
-import { HOUR, MINUTE, type Micros, SECOND } from "../../../base/units/time.js";
-import type { CsvRow } from "../../../kube/read/csv.js";
-import { formatExpected, type TimeFormat } from "../../../kube/read/time-formats.js";
-import type { WarnOfRow } from "./cells.js";
-import { statesNoObjective } from "./classes.js";
-import { OBJECTIVE_COLUMNS, type ObjectiveColumn, timeFormatOf } from "./columns.js";
-import { durationIn } from "./durations.js";
-import { plainCell } from "./plain-cells.js";
+import { HOUR, MINUTE, type Micros, SECOND } from "../../../base/units/time.ts";
+import type { CsvRow } from "../../../kube/read/csv.ts";
+import { formatExpected, type TimeFormat } from "../../../kube/read/time-formats.ts";
+import type { WarnOfRow } from "./cells.ts";
+import { statesNoObjective } from "./classes.ts";
+import { OBJECTIVE_COLUMNS, type ObjectiveColumn, timeFormatOf } from "./columns.ts";
+import { durationIn } from "./durations.ts";
+import { plainCell } from "./plain-cells.ts";
 
 export interface RowObjectives {
   /** A column is absent if the row takes the study's value. */

@@ -2,9 +2,9 @@
  * Rewrites the cells of a table of services into the plain forms that the readers of its columns know, such as `2～4个`
  * into `2~4`. Names keep their text, also in the calls that refer to them.
  */
-import { halfWidth } from "../../../kube/read/chinese-cells.js";
-import { NOT_GIVEN } from "./cells.js";
-import type { ColumnName } from "./columns.js";
+import { halfWidth } from "../../../kube/read/chinese-cells.ts";
+import { NOT_GIVEN } from "./cells.ts";
+import type { ColumnName } from "./columns.ts";
 
 const DOES_NOT_APPLY = /^(?:[无無－/／]|不涉及|不适用|暂无|——)$/;
 

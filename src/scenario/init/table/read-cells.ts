@@ -5,18 +5,18 @@
  * An unused column is still searched for signs of a location, of data and of an objective. Only those signs are kept, so
  * the reduced table gives the same study. For example, the remark "only in dc1; login admin" becomes "only in centre dc1".
  */
-import { asTextCell } from "../../../base/csv-text.js";
-import { type CsvRow, recordsOf } from "../../../kube/read/csv.js";
-import { Problems } from "../../../kube/read/problems.js";
-import { NO_FILES, type TextFile, withTexts } from "../../../kube/read/texts.js";
-import type { Site } from "../study/sites.js";
-import type { QuotedCell } from "./cells.js";
-import { columnNames } from "./columns.js";
-import { dataSignsOf } from "./data-signs.js";
-import { namedCentres, unreadLocations } from "./locations.js";
-import { readRows } from "./rows.js";
-import { openTables } from "./table-files.js";
-import { isDuration, unusedDurationColumns } from "./unused-durations.js";
+import { asTextCell } from "../../../base/csv-text.ts";
+import { type CsvRow, recordsOf } from "../../../kube/read/csv.ts";
+import { Problems } from "../../../kube/read/problems.ts";
+import { NO_FILES, type TextFile, withTexts } from "../../../kube/read/texts.ts";
+import type { Site } from "../study/sites.ts";
+import type { QuotedCell } from "./cells.ts";
+import { columnNames } from "./columns.ts";
+import { dataSignsOf } from "./data-signs.ts";
+import { namedCentres, unreadLocations } from "./locations.ts";
+import { readRows } from "./rows.ts";
+import { openTables } from "./table-files.ts";
+import { isDuration, unusedDurationColumns } from "./unused-durations.ts";
 
 /** Returns undefined if no row is read. A table of which everything is read keeps its text. */
 export function withReadCells(table: TextFile, sites: readonly Site[]): TextFile | undefined {

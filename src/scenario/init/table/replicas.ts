@@ -1,8 +1,8 @@
 /** Reads the replicas of a row: a number, a range such as `2-20`, or a minimum and a maximum in columns of their own. */
-import type { CsvRow } from "../../../kube/read/csv.js";
-import { SIMULATION_LIMITS } from "../../../kube/read/size-limits.js";
-import { given, headerOf, percentIn, type WarnOfRow } from "./cells.js";
-import type { ColumnName } from "./columns.js";
+import type { CsvRow } from "../../../kube/read/csv.ts";
+import { SIMULATION_LIMITS } from "../../../kube/read/size-limits.ts";
+import { given, headerOf, percentIn, type WarnOfRow } from "./cells.ts";
+import type { ColumnName } from "./columns.ts";
 
 /** The target of a HorizontalPodAutoscaler that has no metrics (DefaultCPUUtilization in pkg/apis/autoscaling). */
 export const DEFAULT_TARGET_PERCENT = 80;

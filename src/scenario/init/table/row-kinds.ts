@@ -6,14 +6,14 @@
  * holds data, and is a store. Nothing says what `tax` is. It is taken as stateless, and the study says so, as it does of every
  * called row without a known runtime.
  */
-import { listText } from "../../../base/words.js";
-import type { CsvRow } from "../../../kube/read/csv.js";
-import type { Problems } from "../../../kube/read/problems.js";
-import { given, headerOf, type QuotedCell } from "./cells.js";
-import { dataSignsOf } from "./data-signs.js";
-import { GENERAL_PROFILE, isCompanion, isTool, storeIn, suggestsData } from "./databases.js";
-import type { ServiceRow } from "./rows.js";
-import { isGeneralKind, technologyOf } from "./technologies.js";
+import { listText } from "../../../base/words.ts";
+import type { CsvRow } from "../../../kube/read/csv.ts";
+import type { Problems } from "../../../kube/read/problems.ts";
+import { given, headerOf, type QuotedCell } from "./cells.ts";
+import { dataSignsOf } from "./data-signs.ts";
+import { GENERAL_PROFILE, isCompanion, isTool, storeIn, suggestsData } from "./databases.ts";
+import type { ServiceRow } from "./rows.ts";
+import { isGeneralKind, technologyOf } from "./technologies.ts";
 
 export interface RowKind {
   /** It is "" for a stateless row. */

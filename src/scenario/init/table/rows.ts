@@ -1,12 +1,12 @@
 /** Reads the rows of a table of services. Each cell is checked by itself; table.ts checks the names that refer to others. */
 
-import type { Problem } from "../../../base/problem.js";
-import { type Micros, SECOND } from "../../../base/units/time.js";
-import { type CsvRow, csvRows } from "../../../kube/read/csv.js";
-import type { Problems } from "../../../kube/read/problems.js";
-import { formatExpected } from "../../../kube/read/time-formats.js";
-import { type Named, named } from "../name.js";
-import { given, headerOf, percentIn, type WarnOfRow } from "./cells.js";
+import type { Problem } from "../../../base/problem.ts";
+import { type Micros, SECOND } from "../../../base/units/time.ts";
+import { type CsvRow, csvRows } from "../../../kube/read/csv.ts";
+import type { Problems } from "../../../kube/read/problems.ts";
+import { formatExpected } from "../../../kube/read/time-formats.ts";
+import { type Named, named } from "../name.ts";
+import { given, headerOf, percentIn, type WarnOfRow } from "./cells.ts";
 import {
   COLUMNS,
   type ColumnName,
@@ -17,14 +17,14 @@ import {
   REQUIRED_COLUMNS,
   timeFormatOf,
   unitIn,
-} from "./columns.js";
-import { durationIn } from "./durations.js";
-import { headingsAmong } from "./headings.js";
-import { howToChoose, layoutOf, uncheckedRows } from "./layout.js";
-import { objectivesIn, type RowObjectives } from "./objectives.js";
-import { type Replicas, replicasIn } from "./replicas.js";
-import { profileIn } from "./technologies.js";
-import { totalsAmong } from "./totals.js";
+} from "./columns.ts";
+import { durationIn } from "./durations.ts";
+import { headingsAmong } from "./headings.ts";
+import { howToChoose, layoutOf, uncheckedRows } from "./layout.ts";
+import { objectivesIn, type RowObjectives } from "./objectives.ts";
+import { type Replicas, replicasIn } from "./replicas.ts";
+import { profileIn } from "./technologies.ts";
+import { totalsAmong } from "./totals.ts";
 
 /** An optional text is "" if the row does not have it. */
 export interface ServiceRow extends Replicas, RowObjectives {

@@ -1,19 +1,19 @@
 /** Opens the tables of services among the inputs of `init`, whatever their format and encoding. */
-import { HEAD_LENGTH, missingColumns } from "../../../kube/read/csv.js";
-import type { FileSource } from "../../../kube/read/file-source.js";
-import type { Problems } from "../../../kube/read/problems.js";
+import { HEAD_LENGTH, missingColumns } from "../../../kube/read/csv.ts";
+import type { FileSource } from "../../../kube/read/file-source.ts";
+import type { Problems } from "../../../kube/read/problems.ts";
 import {
   decodedTable,
   type EncodingOption,
   readTableContent,
   type TableKind,
   tableText,
-} from "../../../kube/read/table-file.js";
-import type { TextFile } from "../../../kube/read/texts.js";
-import { isWorkbook } from "../../../kube/read/workbooks.js";
-import { columnNames, columnOf, isTechnologyHeader, REQUIRED_COLUMNS } from "./columns.js";
-import { environmentsIn, withOneEnvironment } from "./environments.js";
-import { withJoinedHeader } from "./two-row-header.js";
+} from "../../../kube/read/table-file.ts";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import { isWorkbook } from "../../../kube/read/workbooks.ts";
+import { columnNames, columnOf, isTechnologyHeader, REQUIRED_COLUMNS } from "./columns.ts";
+import { environmentsIn, withOneEnvironment } from "./environments.ts";
+import { withJoinedHeader } from "./two-row-header.ts";
 
 /** They name another quantity, as in "Total CPU", or a coarser one, as "Type" beside "Technology" and "Site" beside "DC" do. */
 const DISTINGUISHING_WORDS =

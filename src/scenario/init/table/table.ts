@@ -1,30 +1,30 @@
 /** Joins the rows of the tables of services with the manifests beside them. */
 
-import { present } from "../../../base/assert.js";
-import { type DisplayNames, isHashed } from "../../../base/display-names.js";
-import { listText } from "../../../base/words.js";
-import type { KubernetesObject } from "../../../kube/api/objects.js";
-import { NODE_GROUP_LABELS } from "../../../kube/api/well-known.js";
-import type { Problems } from "../../../kube/read/problems.js";
-import type { TextFile } from "../../../kube/read/texts.js";
-import { isWorkload } from "../../../kube/rules/workload-kinds.js";
-import { LABEL_POOL } from "../../../topology/topology.js";
-import { nameOf } from "../../evidence/service-graph.js";
-import { hashedName, spellingOf } from "../name.js";
-import type { Site } from "../study/sites.js";
-import { callsOf, nameResolver, type RowCalls } from "./calls.js";
-import { given } from "./cells.js";
-import { REQUIRED_COLUMNS } from "./columns.js";
-import { locationsOf, type RowLocations } from "./locations.js";
+import { present } from "../../../base/assert.ts";
+import { type DisplayNames, isHashed } from "../../../base/display-names.ts";
+import { listText } from "../../../base/words.ts";
+import type { KubernetesObject } from "../../../kube/api/objects.ts";
+import { NODE_GROUP_LABELS } from "../../../kube/api/well-known.ts";
+import type { Problems } from "../../../kube/read/problems.ts";
+import type { TextFile } from "../../../kube/read/texts.ts";
+import { isWorkload } from "../../../kube/rules/workload-kinds.ts";
+import { LABEL_POOL } from "../../../topology/topology.ts";
+import { nameOf } from "../../evidence/service-graph.ts";
+import { hashedName, spellingOf } from "../name.ts";
+import type { Site } from "../study/sites.ts";
+import { callsOf, nameResolver, type RowCalls } from "./calls.ts";
+import { given } from "./cells.ts";
+import { REQUIRED_COLUMNS } from "./columns.ts";
+import { locationsOf, type RowLocations } from "./locations.ts";
 import {
   isRpoSelective,
   kindOf,
   type RowKind,
   warnOfStoresByRpo,
   warnOfUnknownTechnologies,
-} from "./row-kinds.js";
-import { nameIn, readRows, type ServiceRow, STEMS } from "./rows.js";
-import { serviceHeaderOf } from "./table-files.js";
+} from "./row-kinds.ts";
+import { nameIn, readRows, type ServiceRow, STEMS } from "./rows.ts";
+import { serviceHeaderOf } from "./table-files.ts";
 
 export interface TableService extends Omit<ServiceRow, "calls">, RowKind, RowCalls, RowLocations {
   /** `namespace/name` */

@@ -1,10 +1,10 @@
 /** Finds the application profile that a cell such as "PostgreSQL 16", "Redis Sentinel" or "Java" stands for. */
-import { closestOf } from "../../../base/spelling.js";
-import type { CsvRow } from "../../../kube/read/csv.js";
-import { BUILT_IN_PROFILES } from "../../applications/registry.js";
-import { given, headerOf, type WarnOfRow } from "./cells.js";
-import { columnNames } from "./columns.js";
-import { isTool, storeIn } from "./databases.js";
+import { closestOf } from "../../../base/spelling.ts";
+import type { CsvRow } from "../../../kube/read/csv.ts";
+import { BUILT_IN_PROFILES } from "../../applications/registry.ts";
+import { given, headerOf, type WarnOfRow } from "./cells.ts";
+import { columnNames } from "./columns.ts";
+import { isTool, storeIn } from "./databases.ts";
 
 /** Languages, frameworks and web servers. With one of them, a database in the same cell is only what the service uses. */
 const RUNTIME = new RegExp(

@@ -4,8 +4,8 @@
  * are the sums of the rows next to it. In doubt a row is kept with a warning or refused, because a missing service
  * would make a plan too small.
  */
-import { type CsvRow, TOTALS } from "../../../kube/read/csv.js";
-import { textsOf } from "./cells.js";
+import { type CsvRow, TOTALS } from "../../../kube/read/csv.ts";
+import { textsOf } from "./cells.ts";
 
 /** An amount is 0 if its cell is empty or invalid. */
 interface Row {

@@ -7,8 +7,8 @@
  *
  * This becomes "Service, Pods, Local RTO, Local RPO, RTO, RPO".
  */
-import { HEAD_LENGTH, missingColumns, recordsOf } from "../../../kube/read/csv.js";
-import { columnNames, isLocalGroup, isObjectiveColumn, REQUIRED_COLUMNS } from "./columns.js";
+import { HEAD_LENGTH, missingColumns, recordsOf } from "../../../kube/read/csv.ts";
+import { columnNames, isLocalGroup, isObjectiveColumn, REQUIRED_COLUMNS } from "./columns.ts";
 
 /** Blanks the other lines of the header, so that the line numbers stay. Any other table is returned as it is. */
 export function withJoinedHeader(text: string): string {

@@ -2,8 +2,8 @@
  * Recognises a column by its cells if its header is not known. Under "Class" or "Tipo", a cell such as "MS SQL Instance" says
  * what its row is. The same cell under "Database" says what the row uses, and under "Notes" it can say anything.
  */
-import { spellingOf } from "../name.js";
-import { storeIn } from "./databases.js";
+import { spellingOf } from "../name.ts";
+import { storeIn } from "./databases.ts";
 
 /** The headers of what a service uses, of remarks, of the people in charge, such as the "Database team", and of logins. */
 const ABOUT_OTHERS = new RegExp(

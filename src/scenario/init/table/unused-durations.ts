@@ -2,10 +2,10 @@
  * Finds the columns that may be objectives under a header that is not known. No list of headers has every language, so the
  * cells decide: in a table without an RTO, a column "Hersteltijd" with "15 min" and "4 uur" is probably that RTO.
  */
-import type { CsvRow } from "../../../kube/read/csv.js";
-import { isAboutResources, timeFormatOf } from "./columns.js";
-import { durationIn } from "./durations.js";
-import { isBlank, plainCell } from "./plain-cells.js";
+import type { CsvRow } from "../../../kube/read/csv.ts";
+import { isAboutResources, timeFormatOf } from "./columns.ts";
+import { durationIn } from "./durations.ts";
+import { isBlank, plainCell } from "./plain-cells.ts";
 
 /** Returns their headers, from the tables that lack an RTO or an RPO. */
 export function unusedDurationColumns(rows: readonly CsvRow[]): string[] {

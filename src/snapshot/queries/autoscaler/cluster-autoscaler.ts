@@ -3,44 +3,44 @@
  * the one that follows if nothing changes while its waiting times pass.
  */
 
-import { present } from "../../../base/assert.js";
-import { type Assumption, assumed } from "../../../base/assumption.js";
+import { present } from "../../../base/assert.ts";
+import { type Assumption, assumed } from "../../../base/assumption.ts";
 import {
   eventualScaleDown,
   podVerdicts,
-} from "../../../cluster/autoscaling/rules/cluster-autoscaler/explain.js";
-import { SCALE_DOWN_DEFAULTS } from "../../../cluster/autoscaling/rules/cluster-autoscaler/scale-down.js";
+} from "../../../cluster/autoscaling/rules/cluster-autoscaler/explain.ts";
+import { SCALE_DOWN_DEFAULTS } from "../../../cluster/autoscaling/rules/cluster-autoscaler/scale-down.ts";
 import {
   SCALE_UP_DEFAULTS,
   scaleUp,
-} from "../../../cluster/autoscaling/rules/cluster-autoscaler/scale-up.js";
-import { ClusterSimulation } from "../../../cluster/autoscaling/rules/cluster-autoscaler/simulation.js";
-import { missingTagsText } from "../../../cluster/autoscaling/rules/cluster-autoscaler/template-tags.js";
+} from "../../../cluster/autoscaling/rules/cluster-autoscaler/scale-up.ts";
+import { ClusterSimulation } from "../../../cluster/autoscaling/rules/cluster-autoscaler/simulation.ts";
+import { missingTagsText } from "../../../cluster/autoscaling/rules/cluster-autoscaler/template-tags.ts";
 import type {
   FactsOf,
   NodeGroup,
   NodeTemplate,
   PodFacts,
-} from "../../../cluster/autoscaling/rules/cluster-autoscaler/types.js";
-import { emptiestZone, withWrongZones } from "../../../cluster/autoscaling/rules/cluster-autoscaler/zones.js";
-import { timeUs } from "../../../cluster/autoscaling/rules/karpenter/from-objects.js";
-import { RandomStreams } from "../../../engine/random.js";
-import type { Node } from "../../../kube/api/nodes.js";
-import type { KubernetesObject } from "../../../kube/api/objects.js";
-import { gracePeriodUs, type Pod } from "../../../kube/api/pods.js";
-import { compileLabelSelector } from "../../../kube/api/selectors.js";
-import { daemonPodTemplate } from "../../../kube/rules/daemon-pods.js";
-import { keyOfInfo, type PlacementCluster } from "../../../placement/cluster.js";
-import { daemonPodsFor, isDaemonPod } from "../../../placement/nodes.js";
-import { pendingPods } from "../../../placement/schedule.js";
-import { filtersOf } from "../../../policies/framework/filters-of.js";
-import type { NodeFacts } from "../../../policies/framework/node.js";
-import type { PodInfo } from "../../../policies/framework/pod-info.js";
-import { defaultProfile } from "../../../policies/profiles.js";
-import { registryWith } from "../../../policies/registry.js";
-import type { DryRunInput } from "./dry-run.js";
-import type { SnapshotGroup } from "./node-groups.js";
-import type { AutoscalerDecisions, NewNodes } from "./types.js";
+} from "../../../cluster/autoscaling/rules/cluster-autoscaler/types.ts";
+import { emptiestZone, withWrongZones } from "../../../cluster/autoscaling/rules/cluster-autoscaler/zones.ts";
+import { timeUs } from "../../../cluster/autoscaling/rules/karpenter/from-objects.ts";
+import { RandomStreams } from "../../../engine/random.ts";
+import type { Node } from "../../../kube/api/nodes.ts";
+import type { KubernetesObject } from "../../../kube/api/objects.ts";
+import { gracePeriodUs, type Pod } from "../../../kube/api/pods.ts";
+import { compileLabelSelector } from "../../../kube/api/selectors.ts";
+import { daemonPodTemplate } from "../../../kube/rules/daemon-pods.ts";
+import { keyOfInfo, type PlacementCluster } from "../../../placement/cluster.ts";
+import { daemonPodsFor, isDaemonPod } from "../../../placement/nodes.ts";
+import { pendingPods } from "../../../placement/schedule.ts";
+import { filtersOf } from "../../../policies/framework/filters-of.ts";
+import type { NodeFacts } from "../../../policies/framework/node.ts";
+import type { PodInfo } from "../../../policies/framework/pod-info.ts";
+import { defaultProfile } from "../../../policies/profiles.ts";
+import { registryWith } from "../../../policies/registry.ts";
+import type { DryRunInput } from "./dry-run.ts";
+import type { SnapshotGroup } from "./node-groups.ts";
+import type { AutoscalerDecisions, NewNodes } from "./types.ts";
 
 export function clusterAutoscalerDryRun(
   input: DryRunInput,

@@ -1,21 +1,21 @@
 /** Chooses the node autoscaler of a snapshot and runs its decisions once. Nothing in the snapshot is changed. */
 
-import { assumed } from "../../../base/assumption.js";
-import { assumptionPhrases } from "../../../base/released-assumptions.js";
-import { SECOND } from "../../../base/units/time.js";
-import { timeUs } from "../../../cluster/autoscaling/rules/karpenter/from-objects.js";
-import { BadInput, type Warn } from "../../../experiments/input/bad-input.js";
-import { readPriceFile } from "../../../experiments/input/price-file.js";
-import type { KubernetesObject } from "../../../kube/api/objects.js";
-import { Budgets } from "../../../placement/budgets.js";
-import { hasEnded, type PlacementCluster } from "../../../placement/cluster.js";
-import type { ChangedSnapshot } from "../../../placement/what-if.js";
-import { movedPod } from "../../changes.js";
-import type { OpenedSnapshot } from "../scenario-snapshot.js";
-import { clusterAutoscalerDryRun } from "./cluster-autoscaler.js";
-import { karpenterDryRun } from "./karpenter.js";
-import { snapshotGroups } from "./node-groups.js";
-import type { DryRun } from "./types.js";
+import { assumed } from "../../../base/assumption.ts";
+import { assumptionPhrases } from "../../../base/released-assumptions.ts";
+import { SECOND } from "../../../base/units/time.ts";
+import { timeUs } from "../../../cluster/autoscaling/rules/karpenter/from-objects.ts";
+import { BadInput, type Warn } from "../../../experiments/input/bad-input.ts";
+import { readPriceFile } from "../../../experiments/input/price-file.ts";
+import type { KubernetesObject } from "../../../kube/api/objects.ts";
+import { Budgets } from "../../../placement/budgets.ts";
+import { hasEnded, type PlacementCluster } from "../../../placement/cluster.ts";
+import type { ChangedSnapshot } from "../../../placement/what-if.ts";
+import { movedPod } from "../../changes.ts";
+import type { OpenedSnapshot } from "../scenario-snapshot.ts";
+import { clusterAutoscalerDryRun } from "./cluster-autoscaler.ts";
+import { karpenterDryRun } from "./karpenter.ts";
+import { snapshotGroups } from "./node-groups.ts";
+import type { DryRun } from "./types.ts";
 
 export interface AutoscalerOptions {
   /** Default: Karpenter if there are NodePools, and else the Cluster Autoscaler if node groups have size limits. */

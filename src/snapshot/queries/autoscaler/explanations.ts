@@ -1,7 +1,7 @@
 /** Brings a dry run into the explanations of Pending pods. */
-import { AUTOSCALER_NAMES } from "../../../cluster/autoscaling/rules/verdicts.js";
-import type { Explanation } from "../../explain.js";
-import type { DryRun } from "./types.js";
+import { AUTOSCALER_NAMES } from "../../../cluster/autoscaling/rules/verdicts.ts";
+import type { Explanation } from "../../explain.ts";
+import type { DryRun } from "./types.ts";
 
 /** If the autoscaler launches nodes for all of the pods, nothing needs fixing, so all advice is dropped. */
 export function withLaunches(

@@ -1,15 +1,15 @@
 /** Finds the cases in a snapshot in which Karpenter would do something that the dry run does not model. */
 
-import { type Assumption, assumed } from "../../../base/assumption.js";
-import { counted } from "../../../base/text-table.js";
+import { type Assumption, assumed } from "../../../base/assumption.ts";
+import { counted } from "../../../base/text-table.ts";
 import {
   conflictingKey,
   labelRequirements,
   requirementsOf,
-} from "../../../cluster/autoscaling/rules/karpenter/requirements.js";
-import type { KarpenterState, NodeState } from "../../../cluster/autoscaling/rules/karpenter/types.js";
-import { LABEL_CAPACITY_TYPE } from "../../../kube/api/karpenter.js";
-import type { KubernetesObject } from "../../../kube/api/objects.js";
+} from "../../../cluster/autoscaling/rules/karpenter/requirements.ts";
+import type { KarpenterState, NodeState } from "../../../cluster/autoscaling/rules/karpenter/types.ts";
+import { LABEL_CAPACITY_TYPE } from "../../../kube/api/karpenter.ts";
+import type { KubernetesObject } from "../../../kube/api/objects.ts";
 
 /** Returns an assumption for each such case. */
 export function unmodelledCases(objects: readonly KubernetesObject[], state: KarpenterState): Assumption[] {

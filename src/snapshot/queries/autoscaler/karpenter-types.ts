@@ -1,17 +1,17 @@
 /** The instance types that Karpenter can choose from in a dry run: those of the catalogue and of the snapshot's nodes. */
-import { parseQuantity } from "../../../base/units/quantity.js";
-import { type Amounts, amountsOf } from "../../../cluster/autoscaling/rules/karpenter/amounts.js";
-import { instanceTypeOf } from "../../../cluster/autoscaling/rules/karpenter/instance-types.js";
-import { oneOf } from "../../../cluster/autoscaling/rules/karpenter/requirements.js";
-import type { InstanceType } from "../../../cluster/autoscaling/rules/karpenter/types.js";
-import type { NodePool } from "../../../kube/api/karpenter.js";
-import type { Node } from "../../../kube/api/nodes.js";
-import { LABEL_REGION, LABEL_ZONE } from "../../../kube/api/well-known.js";
-import { allocatableOf, LABEL_INSTANCE_TYPE } from "../../../kube/machines/allocatable.js";
-import { type MachineType, machineTypes } from "../../../kube/machines/catalogue.js";
-import { cloudOf, isProviderLabel, providerLabelsOf } from "../../../kube/machines/karpenter-labels.js";
-import { type PriceList, priceOf, relativePrice } from "../../../kube/machines/prices.js";
-import { placeOf } from "../../../kube/read/snapshot.js";
+import { parseQuantity } from "../../../base/units/quantity.ts";
+import { type Amounts, amountsOf } from "../../../cluster/autoscaling/rules/karpenter/amounts.ts";
+import { instanceTypeOf } from "../../../cluster/autoscaling/rules/karpenter/instance-types.ts";
+import { oneOf } from "../../../cluster/autoscaling/rules/karpenter/requirements.ts";
+import type { InstanceType } from "../../../cluster/autoscaling/rules/karpenter/types.ts";
+import type { NodePool } from "../../../kube/api/karpenter.ts";
+import type { Node } from "../../../kube/api/nodes.ts";
+import { LABEL_REGION, LABEL_ZONE } from "../../../kube/api/well-known.ts";
+import { allocatableOf, LABEL_INSTANCE_TYPE } from "../../../kube/machines/allocatable.ts";
+import { type MachineType, machineTypes } from "../../../kube/machines/catalogue.ts";
+import { cloudOf, isProviderLabel, providerLabelsOf } from "../../../kube/machines/karpenter-labels.ts";
+import { type PriceList, priceOf, relativePrice } from "../../../kube/machines/prices.ts";
+import { placeOf } from "../../../kube/read/snapshot.ts";
 
 const GIB = 1_073_741_824;
 const [ARCH, OS] = ["kubernetes.io/arch", "kubernetes.io/os"];

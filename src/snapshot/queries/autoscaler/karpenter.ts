@@ -1,16 +1,16 @@
 /** Karpenter's dry run: one provisioning pass, and then one disruption pass. */
 
-import { assumed } from "../../../base/assumption.js";
-import { podName } from "../../../cluster/autoscaling/rules/karpenter/candidates.js";
-import { KarpenterCluster } from "../../../cluster/autoscaling/rules/karpenter/cluster.js";
-import { priceOf } from "../../../cluster/autoscaling/rules/karpenter/consolidate.js";
-import type { Command } from "../../../cluster/autoscaling/rules/karpenter/disrupt.js";
-import { nextDisruption, podVerdicts } from "../../../cluster/autoscaling/rules/karpenter/explain.js";
-import { stateFromObjects } from "../../../cluster/autoscaling/rules/karpenter/from-objects.js";
-import { launchesOf } from "../../../cluster/autoscaling/rules/karpenter/instance-types.js";
-import { podRequirementsOf } from "../../../cluster/autoscaling/rules/karpenter/pods.js";
-import { provision } from "../../../cluster/autoscaling/rules/karpenter/provision.js";
-import { WELL_KNOWN_LABELS } from "../../../cluster/autoscaling/rules/karpenter/requirements.js";
+import { assumed } from "../../../base/assumption.ts";
+import { podName } from "../../../cluster/autoscaling/rules/karpenter/candidates.ts";
+import { KarpenterCluster } from "../../../cluster/autoscaling/rules/karpenter/cluster.ts";
+import { priceOf } from "../../../cluster/autoscaling/rules/karpenter/consolidate.ts";
+import type { Command } from "../../../cluster/autoscaling/rules/karpenter/disrupt.ts";
+import { nextDisruption, podVerdicts } from "../../../cluster/autoscaling/rules/karpenter/explain.ts";
+import { stateFromObjects } from "../../../cluster/autoscaling/rules/karpenter/from-objects.ts";
+import { launchesOf } from "../../../cluster/autoscaling/rules/karpenter/instance-types.ts";
+import { podRequirementsOf } from "../../../cluster/autoscaling/rules/karpenter/pods.ts";
+import { provision } from "../../../cluster/autoscaling/rules/karpenter/provision.ts";
+import { WELL_KNOWN_LABELS } from "../../../cluster/autoscaling/rules/karpenter/requirements.ts";
 import {
   type InstanceType,
   KARPENTER_DEFAULTS,
@@ -18,16 +18,16 @@ import {
   type NodeState,
   type PlannedClaim,
   type Schedule,
-} from "../../../cluster/autoscaling/rules/karpenter/types.js";
-import { LABEL_NODE_POOL } from "../../../kube/api/karpenter.js";
-import type { KubernetesObject } from "../../../kube/api/objects.js";
-import { isProviderLabel } from "../../../kube/machines/karpenter-labels.js";
-import type { PriceList } from "../../../kube/machines/prices.js";
-import { firesWithin } from "../../../kube/read/cron-times.js";
-import type { DryRunInput } from "./dry-run.js";
-import { unmodelledCases } from "./karpenter-limits.js";
-import { dryRunTypes } from "./karpenter-types.js";
-import type { AutoscalerDecisions, NewNodes, Removal } from "./types.js";
+} from "../../../cluster/autoscaling/rules/karpenter/types.ts";
+import { LABEL_NODE_POOL } from "../../../kube/api/karpenter.ts";
+import type { KubernetesObject } from "../../../kube/api/objects.ts";
+import { isProviderLabel } from "../../../kube/machines/karpenter-labels.ts";
+import type { PriceList } from "../../../kube/machines/prices.ts";
+import { firesWithin } from "../../../kube/read/cron-times.ts";
+import type { DryRunInput } from "./dry-run.ts";
+import { unmodelledCases } from "./karpenter-limits.ts";
+import { dryRunTypes } from "./karpenter-types.ts";
+import type { AutoscalerDecisions, NewNodes, Removal } from "./types.ts";
 
 export function karpenterDryRun(
   input: DryRunInput,

@@ -1,22 +1,22 @@
 /** Finds the Cluster Autoscaler's node groups in a snapshot, with their nodes and size limits. */
 
-import { parseQuantity } from "../../../base/units/quantity.js";
-import { taggedOnly } from "../../../cluster/autoscaling/rules/cluster-autoscaler/template-tags.js";
-import { describedZones } from "../../../cluster/autoscaling/rules/cluster-autoscaler/zones.js";
-import { BadInput, unknownValue } from "../../../experiments/input/bad-input.js";
-import { newMetadata } from "../../../kube/api/metadata.js";
-import { type Node, nodeGroupOf } from "../../../kube/api/nodes.js";
+import { parseQuantity } from "../../../base/units/quantity.ts";
+import { taggedOnly } from "../../../cluster/autoscaling/rules/cluster-autoscaler/template-tags.ts";
+import { describedZones } from "../../../cluster/autoscaling/rules/cluster-autoscaler/zones.ts";
+import { BadInput, unknownValue } from "../../../experiments/input/bad-input.ts";
+import { newMetadata } from "../../../kube/api/metadata.ts";
+import { type Node, nodeGroupOf } from "../../../kube/api/nodes.ts";
 import {
   LABEL_HOSTNAME,
   LABEL_ZONE,
   machineLabels,
   NODE_GROUP_LABELS,
-} from "../../../kube/api/well-known.js";
-import { allocatableOf, labelsOf } from "../../../kube/machines/allocatable.js";
-import { machineType } from "../../../kube/machines/catalogue.js";
-import { defaultPodLimit } from "../../../kube/machines/pod-limit.js";
-import type { AutoscaledGroup, NodeGroup } from "../../../kube/read/node-groups.js";
-import { nodeLike } from "../../../placement/nodes.js";
+} from "../../../kube/api/well-known.ts";
+import { allocatableOf, labelsOf } from "../../../kube/machines/allocatable.ts";
+import { machineType } from "../../../kube/machines/catalogue.ts";
+import { defaultPodLimit } from "../../../kube/machines/pod-limit.ts";
+import type { AutoscaledGroup, NodeGroup } from "../../../kube/read/node-groups.ts";
+import { nodeLike } from "../../../placement/nodes.ts";
 
 export interface SnapshotGroup {
   readonly name: string;

@@ -1,7 +1,7 @@
 /** The result of a node autoscaler's dry run on a snapshot. Its keys are those of the JSON output. */
 
-import type { Assumption } from "../../../base/assumption.js";
-import type { NodeVerdict, PodVerdict } from "../../../cluster/autoscaling/rules/verdicts.js";
+import type { Assumption } from "../../../base/assumption.ts";
+import type { NodeVerdict, PodVerdict } from "../../../cluster/autoscaling/rules/verdicts.ts";
 
 /** The released form, whose assumptions are phrases. */
 export interface DryRun extends Omit<AutoscalerDecisions, "assumptions"> {

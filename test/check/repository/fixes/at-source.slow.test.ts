@@ -6,17 +6,17 @@ import {
   type CheckManifestsOptions,
   checkManifests,
   checkOnce,
-} from "../../../../src/app/experiments/check.js";
-import { fileSource } from "../../../../src/kube/read/files.js";
-import { isOnPath } from "../../../real-api-server.js";
+} from "../../../../src/app/experiments/check.ts";
+import { fileSource } from "../../../../src/kube/read/files.ts";
+import { isOnPath } from "../../../real-api-server.ts";
 import {
   type Files,
   repository,
   shareProgramRuns,
   skipGarbageCollection,
-} from "../../../repository/render/support.js";
-import { ZONE } from "../../fixes/applications.js";
-import { sharedResults } from "../../harness.js";
+} from "../../../repository/render/support.ts";
+import { ZONE } from "../../fixes/applications.ts";
+import { sharedResults } from "../../harness.ts";
 
 const HOOK = "lifecycle: {preStop: {sleep: {seconds: 15}}}";
 

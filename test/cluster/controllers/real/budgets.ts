@@ -3,7 +3,7 @@
  * are not Ready.
  */
 import { readFileSync, writeFileSync } from "node:fs";
-import { type Manifest, manifestOf } from "../../../kube/api-server/cases.js";
+import { type Manifest, manifestOf } from "../../../kube/api-server/cases.ts";
 
 const FILE = new URL("budgets.txt", import.meta.url);
 

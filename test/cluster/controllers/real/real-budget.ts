@@ -1,9 +1,9 @@
 /**
  * Creates a disruption budget on a real control plane and asks its eviction API which pods may be evicted.
  */
-import { manifestOf } from "../../../kube/api-server/cases.js";
-import { answerOf, type BudgetCase } from "./budgets.js";
-import { type FakeKubelets, send } from "./fake-kubelets.js";
+import { manifestOf } from "../../../kube/api-server/cases.ts";
+import { answerOf, type BudgetCase } from "./budgets.ts";
+import { type FakeKubelets, send } from "./fake-kubelets.ts";
 
 /**
  * How long to wait for the pods to become Ready. `SYNC_MS` is the wait for the disruption controller to sync.

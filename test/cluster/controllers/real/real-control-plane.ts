@@ -1,7 +1,7 @@
 /** Runs a workload on a real control plane. */
-import type { Manifest } from "../../../kube/api-server/cases.js";
-import { type FakeKubelets, send } from "./fake-kubelets.js";
-import type { ControlPlane, PodChange, Step } from "./stories.js";
+import type { Manifest } from "../../../kube/api-server/cases.ts";
+import { type FakeKubelets, send } from "./fake-kubelets.ts";
+import type { ControlPlane, PodChange, Step } from "./stories.ts";
 
 const GROUPS: Readonly<Record<string, string>> = { Job: "jobs" };
 const VERSION_LABELS = ["pod-template-hash", "controller-revision-hash"];

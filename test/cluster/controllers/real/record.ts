@@ -6,11 +6,11 @@
  *     npx jiti test/cluster/controllers/real/record.ts http://127.0.0.1:8001 [WORD]
  */
 import { readFileSync, writeFileSync } from "node:fs";
-import { readBudgetCases, writeBudgetAnswers } from "./budgets.js";
-import { FakeKubelets } from "./fake-kubelets.js";
-import { recordBudget } from "./real-budget.js";
-import { RealControlPlane } from "./real-control-plane.js";
-import { readStories, runStory, STORIES } from "./stories.js";
+import { readBudgetCases, writeBudgetAnswers } from "./budgets.ts";
+import { FakeKubelets } from "./fake-kubelets.ts";
+import { recordBudget } from "./real-budget.ts";
+import { RealControlPlane } from "./real-control-plane.ts";
+import { readStories, runStory, STORIES } from "./stories.ts";
 
 const NODES = 4;
 /** The number of cases that are recorded in parallel. With more, the cases would delay each other. */

@@ -4,7 +4,7 @@
  * group of pod creations and deletions that are close together in time.
  */
 import { readFileSync } from "node:fs";
-import { type Manifest, manifestOf } from "../../../kube/api-server/cases.js";
+import { type Manifest, manifestOf } from "../../../kube/api-server/cases.ts";
 
 export const STORIES = new URL("stories.txt", import.meta.url);
 

@@ -6,15 +6,15 @@
  * member has, such as which replica confirms writes, it assumes the most, so its loss is a lower bound. The sum of what it
  * has assumed gives an upper bound: a lag that was confirmed, a handover, and the age of a backup before the run.
  */
-import type { Replication } from "../../../../src/base/metrics/replication.js";
-import { type Micros, SECOND } from "../../../../src/base/units/time.js";
-import type { Application } from "../../../../src/cluster/applications/application.js";
-import type { ApplicationModel } from "../../../../src/cluster/applications/rules/model.js";
-import type { Cluster } from "../../../../src/cluster/cluster.js";
-import { damagesOf } from "../../../../src/cluster/model/failures.js";
-import type { ScenarioModel } from "../../../../src/cluster/model/model.js";
-import type { PodRecord } from "../../../../src/cluster/store/records.js";
-import { unstartedCluster } from "../../scenarios.js";
+import type { Replication } from "../../../../src/base/metrics/replication.ts";
+import { type Micros, SECOND } from "../../../../src/base/units/time.ts";
+import type { Application } from "../../../../src/cluster/applications/application.ts";
+import type { ApplicationModel } from "../../../../src/cluster/applications/rules/model.ts";
+import type { Cluster } from "../../../../src/cluster/cluster.ts";
+import { damagesOf } from "../../../../src/cluster/model/failures.ts";
+import type { ScenarioModel } from "../../../../src/cluster/model/model.ts";
+import type { PodRecord } from "../../../../src/cluster/store/records.ts";
+import { unstartedCluster } from "../../scenarios.ts";
 
 type Writes = readonly (readonly [fromUs: Micros, untilUs: Micros])[];
 

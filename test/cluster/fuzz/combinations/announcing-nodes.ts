@@ -1,6 +1,6 @@
 /** An address that the cluster's nodes announce for a Service that keeps external requests on the node. */
-import type { Mapping } from "./draft.js";
-import type { Feature } from "./features.js";
+import type { Mapping } from "./draft.ts";
+import type { Feature } from "./features.ts";
 
 export const ANNOUNCING_NODES: Readonly<Record<string, Feature>> = {
   announcedLocalService: {

@@ -1,5 +1,5 @@
 /** Databases whose profiles have shards, removals or a catch-up, for the table in features.ts. */
-import type { Draft } from "./draft.js";
+import type { Draft } from "./draft.ts";
 
 const DATABASES = [
   { image: "valkey/valkey:9", args: ["--cluster-enabled yes"], option: "--shutdown-on-sigterm failover" },

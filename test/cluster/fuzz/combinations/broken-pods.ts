@@ -1,5 +1,5 @@
 /** Adds a StatefulSet whose pods start in the states that a snapshot can show. */
-import type { Draft, Mapping } from "./draft.js";
+import type { Draft, Mapping } from "./draft.ts";
 
 const waiting = (phase: string, reason: string): Mapping => ({
   phase,

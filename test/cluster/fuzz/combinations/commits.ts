@@ -1,5 +1,5 @@
 /** A store whose writes wait for replicas, its callers and grey failures, for the table in features.ts. */
-import { type Draft, type Mapping, WEB } from "./draft.js";
+import { type Draft, type Mapping, WEB } from "./draft.ts";
 
 export const JOURNAL = "statefulset/shop/journal";
 /** Every request to these Services writes to the store. */

@@ -5,10 +5,10 @@
  */
 
 import { greatest, sum } from "d3-array";
-import type { EventRow, PodRow, Replication } from "../../../../src/base/metrics/replication.js";
-import { MINUTE } from "../../../../src/base/units/time.js";
-import type { Model } from "../../../../src/cluster/model/model.js";
-import { isScalable } from "../../../../src/kube/rules/workload-kinds.js";
+import type { EventRow, PodRow, Replication } from "../../../../src/base/metrics/replication.ts";
+import { MINUTE } from "../../../../src/base/units/time.ts";
+import type { Model } from "../../../../src/cluster/model/model.ts";
+import { isScalable } from "../../../../src/kube/rules/workload-kinds.ts";
 
 interface Evidence {
   readonly run: Replication;

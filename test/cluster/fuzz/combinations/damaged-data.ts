@@ -1,5 +1,5 @@
 /** A store whose data is damaged, with its copies and its runbook, for the table in features.ts and for law 17. */
-import type { Draft, Mapping } from "./draft.js";
+import type { Draft, Mapping } from "./draft.ts";
 
 const RULES: readonly Mapping[] = [
   ...["async", "sync", "semiSync"].flatMap((mode) => [

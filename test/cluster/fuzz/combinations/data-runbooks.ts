@@ -1,5 +1,5 @@
 /** A store with a size, a backup, a disaster and a runbook of steps on its data, for the table in features.ts. */
-import type { Draft, Mapping } from "./draft.js";
+import type { Draft, Mapping } from "./draft.ts";
 
 function addStore(d: Draft): void {
   const {

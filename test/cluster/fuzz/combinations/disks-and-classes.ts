@@ -1,5 +1,5 @@
 /** The features for zonal disks and disks that span zones, for other schedulers and for target groups. */
-import type { Draft } from "./draft.js";
+import type { Draft } from "./draft.ts";
 
 export const DISKS_AND_CLASSES = {
   replicatedDisk: {

@@ -1,5 +1,5 @@
 /** A scenario under construction, with the helpers that the entries of features.ts use to extend it. */
-import { RandomStreams } from "../../../../src/engine/random.js";
+import { RandomStreams } from "../../../../src/engine/random.ts";
 
 export type Mapping = Record<string, unknown>;
 

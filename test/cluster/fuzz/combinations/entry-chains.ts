@@ -1,14 +1,14 @@
 /** Chains whose inner entry point is deployed in only one centre, and the check of law 16 for entry points. */
 
-import { present } from "../../../../src/base/assert.js";
-import { failureNameOf } from "../../../../src/base/failures/occurrence-names.js";
-import type { FailureTarget } from "../../../../src/base/failures/targets.js";
-import type { Replication } from "../../../../src/base/metrics/replication.js";
-import { type Micros, SECOND } from "../../../../src/base/units/time.js";
-import type { EntryPointHost } from "../../../../src/cluster/entry-points/rules/model.js";
-import type { Model } from "../../../../src/cluster/model/model.js";
-import type { Mapping } from "./draft.js";
-import type { Feature } from "./features.js";
+import { present } from "../../../../src/base/assert.ts";
+import { failureNameOf } from "../../../../src/base/failures/occurrence-names.ts";
+import type { FailureTarget } from "../../../../src/base/failures/targets.ts";
+import type { Replication } from "../../../../src/base/metrics/replication.ts";
+import { type Micros, SECOND } from "../../../../src/base/units/time.ts";
+import type { EntryPointHost } from "../../../../src/cluster/entry-points/rules/model.ts";
+import type { Model } from "../../../../src/cluster/model/model.ts";
+import type { Mapping } from "./draft.ts";
+import type { Feature } from "./features.ts";
 
 export const ENTRY_CHAINS: Readonly<Record<string, Feature>> = {
   entryChain: {

@@ -1,5 +1,5 @@
 /** The features for an etcd database that fills up, and for its maintenance. */
-import type { Draft } from "./draft.js";
+import type { Draft } from "./draft.ts";
 
 export const ETCD_SIZE = {
   etcdFillsUp: {

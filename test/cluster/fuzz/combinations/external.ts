@@ -1,5 +1,5 @@
 /** A service outside the cluster, with its callers, failures and runbooks, for the table in features.ts. */
-import { type Draft, type Mapping, WEB } from "./draft.js";
+import { type Draft, type Mapping, WEB } from "./draft.ts";
 
 const of = "external/managed";
 

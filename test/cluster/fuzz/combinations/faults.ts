@@ -1,11 +1,11 @@
 /** Runs one combination, and checks the properties of its result. */
-import { present } from "../../../../src/base/assert.js";
-import { simulate } from "../../../../src/cluster/simulate.js";
-import { compiledOf } from "../../scenarios.js";
-import { miscountedWrites } from "./acknowledged-writes.js";
-import type { Combination } from "./features.js";
-import { PROPERTIES } from "./properties.js";
-import { unfoundedOutcomes } from "./step-effects.js";
+import { present } from "../../../../src/base/assert.ts";
+import { simulate } from "../../../../src/cluster/simulate.ts";
+import { compiledOf } from "../../scenarios.ts";
+import { miscountedWrites } from "./acknowledged-writes.ts";
+import type { Combination } from "./features.ts";
+import { PROPERTIES } from "./properties.ts";
+import { unfoundedOutcomes } from "./step-effects.ts";
 
 const CHECKS_INVARIANTS = process.env.SEATRIAL_CHECK === "1";
 

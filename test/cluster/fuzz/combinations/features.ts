@@ -3,26 +3,26 @@
  * builds on. Any combination of the entries must give a valid scenario.
  */
 
-import { FAILURE_KIND_NAMES, FAILURE_KINDS } from "../../../../src/base/failures/failure-kinds.js";
-import { ANNOUNCING_NODES } from "./announcing-nodes.js";
-import { APPLICATION_FEATURES } from "./applications.js";
-import { addBrokenPods } from "./broken-pods.js";
-import { COMMIT_FEATURES } from "./commits.js";
-import { DAMAGED_DATA } from "./damaged-data.js";
-import { DATA_RUNBOOKS } from "./data-runbooks.js";
-import { DISKS_AND_CLASSES } from "./disks-and-classes.js";
-import { Draft, type DraftWorkload, type Mapping, WEB } from "./draft.js";
-import { ENTRY_CHAINS } from "./entry-chains.js";
-import { ETCD_SIZE } from "./etcd-size.js";
-import { EXTERNAL_FEATURES } from "./external.js";
-import { GROWTH } from "./growth.js";
-import { MESH_FEATURES } from "./meshes.js";
-import { NODE_POOL_FEATURES } from "./node-pools.js";
-import { PROVIDER_FAILURES } from "./provider-failures.js";
-import { PROVIDER_FEATURES } from "./providers.js";
-import { addRejectedPods } from "./rejected-pods.js";
-import { REPLICATED_STORAGE } from "./replicated-storage.js";
-import { SHUTDOWNS } from "./shutdowns.js";
+import { FAILURE_KIND_NAMES, FAILURE_KINDS } from "../../../../src/base/failures/failure-kinds.ts";
+import { ANNOUNCING_NODES } from "./announcing-nodes.ts";
+import { APPLICATION_FEATURES } from "./applications.ts";
+import { addBrokenPods } from "./broken-pods.ts";
+import { COMMIT_FEATURES } from "./commits.ts";
+import { DAMAGED_DATA } from "./damaged-data.ts";
+import { DATA_RUNBOOKS } from "./data-runbooks.ts";
+import { DISKS_AND_CLASSES } from "./disks-and-classes.ts";
+import { Draft, type DraftWorkload, type Mapping, WEB } from "./draft.ts";
+import { ENTRY_CHAINS } from "./entry-chains.ts";
+import { ETCD_SIZE } from "./etcd-size.ts";
+import { EXTERNAL_FEATURES } from "./external.ts";
+import { GROWTH } from "./growth.ts";
+import { MESH_FEATURES } from "./meshes.ts";
+import { NODE_POOL_FEATURES } from "./node-pools.ts";
+import { PROVIDER_FAILURES } from "./provider-failures.ts";
+import { PROVIDER_FEATURES } from "./providers.ts";
+import { addRejectedPods } from "./rejected-pods.ts";
+import { REPLICATED_STORAGE } from "./replicated-storage.ts";
+import { SHUTDOWNS } from "./shutdowns.ts";
 
 export interface Feature {
   /** The probability that a scenario has the feature, if it has all those in `needs`. */

@@ -1,5 +1,5 @@
 /** The features for memory that leaks and for disks that fill up. */
-import type { Draft } from "./draft.js";
+import type { Draft } from "./draft.ts";
 
 export const GROWTH = {
   memoryGrowth: {

@@ -1,5 +1,5 @@
 /** The features of service meshes, for the table in features.ts. */
-import type { Draft, Mapping } from "./draft.js";
+import type { Draft, Mapping } from "./draft.ts";
 
 const ISTIO = "networking.istio.io/v1";
 

@@ -1,5 +1,5 @@
 /** The features in which a node autoscaler finds its node groups itself, and Karpenter replaces nodes. */
-import type { Draft, Mapping } from "./draft.js";
+import type { Draft, Mapping } from "./draft.ts";
 
 const provisioning = "45s";
 

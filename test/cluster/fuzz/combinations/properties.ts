@@ -4,25 +4,25 @@
  * through the scheduler. Each property returns its counterexamples.
  */
 
-import { isDown } from "../../../../src/base/metrics/down.js";
-import { amountText } from "../../../../src/base/metrics/metric-text.js";
-import { recoveryIn } from "../../../../src/base/metrics/outage-ends.js";
-import { outageStartUs, type Replication } from "../../../../src/base/metrics/replication.js";
-import { durationText } from "../../../../src/base/units/duration-text.js";
-import { MINUTE, type Micros, SECOND } from "../../../../src/base/units/time.js";
-import { resultViolations } from "../../../../src/cluster/invariants/result-invariants.js";
-import type { Model } from "../../../../src/cluster/model/model.js";
-import { summarise } from "../../../../src/experiments/statistics/summary.js";
-import { diagnoseOutage } from "../../../../src/outages/diagnosis/diagnose.js";
-import { diagnoseStates, rootCauseOf } from "../../../../src/outages/diagnosis/states.js";
-import { firstFailureUs, rowsOf } from "../../../../src/outages/recovery-time.js";
-import { trialFactsOf } from "../../../../src/outages/trial-facts.js";
-import { shownStages } from "../../../../src/report/phrases/stages.js";
-import { summaryOf } from "../../../../src/report/summary/summary.js";
-import type { Summary } from "../../../../src/report/summary/types.js";
-import { falseCounts } from "./counts.js";
-import { intervalsWithoutHost } from "./entry-chains.js";
-import { LOCKED_NAMESPACE } from "./rejected-pods.js";
+import { isDown } from "../../../../src/base/metrics/down.ts";
+import { amountText } from "../../../../src/base/metrics/metric-text.ts";
+import { recoveryIn } from "../../../../src/base/metrics/outage-ends.ts";
+import { outageStartUs, type Replication } from "../../../../src/base/metrics/replication.ts";
+import { durationText } from "../../../../src/base/units/duration-text.ts";
+import { MINUTE, type Micros, SECOND } from "../../../../src/base/units/time.ts";
+import { resultViolations } from "../../../../src/cluster/invariants/result-invariants.ts";
+import type { Model } from "../../../../src/cluster/model/model.ts";
+import { summarise } from "../../../../src/experiments/statistics/summary.ts";
+import { diagnoseOutage } from "../../../../src/outages/diagnosis/diagnose.ts";
+import { diagnoseStates, rootCauseOf } from "../../../../src/outages/diagnosis/states.ts";
+import { firstFailureUs, rowsOf } from "../../../../src/outages/recovery-time.ts";
+import { trialFactsOf } from "../../../../src/outages/trial-facts.ts";
+import { shownStages } from "../../../../src/report/phrases/stages.ts";
+import { summaryOf } from "../../../../src/report/summary/summary.ts";
+import type { Summary } from "../../../../src/report/summary/types.ts";
+import { falseCounts } from "./counts.ts";
+import { intervalsWithoutHost } from "./entry-chains.ts";
+import { LOCKED_NAMESPACE } from "./rejected-pods.ts";
 
 /** `rerun` simulates a changed model with the same policy and random numbers. */
 type Property = (run: Replication, model: Model, rerun: (model: Model) => Replication) => readonly unknown[];

@@ -1,5 +1,5 @@
 /** The features for a provider that fails, by itself or together with a centre. */
-import type { Draft } from "./draft.js";
+import type { Draft } from "./draft.ts";
 
 export const PROVIDER_FAILURES = {
   providerFailure: {

@@ -1,6 +1,6 @@
 /** The features of a provider that repairs and upgrades the nodes. */
-import { PROVIDER_NAMES } from "../../../../src/kube/providers/table.js";
-import type { Feature } from "./features.js";
+import { PROVIDER_NAMES } from "../../../../src/kube/providers/table.ts";
+import type { Feature } from "./features.ts";
 
 export const PROVIDER_FEATURES: Readonly<Record<string, Feature>> = {
   provider: { chance: 0.15, apply: (d) => d.set("", { provider: d.pick(PROVIDER_NAMES) }) },

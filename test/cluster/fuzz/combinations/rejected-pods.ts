@@ -1,5 +1,5 @@
 /** Adds a workload whose pods Pod Security rejects, from the start or after a scale-up. */
-import type { Draft } from "./draft.js";
+import type { Draft } from "./draft.ts";
 
 export const LOCKED_NAMESPACE = "locked";
 

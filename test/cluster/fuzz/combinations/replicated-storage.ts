@@ -1,6 +1,6 @@
 /** The feature for a StorageClass whose replicas have places. */
-import { LONGHORN_DELETION_POLICIES } from "../../../../src/kube/api/storage.js";
-import type { Draft } from "./draft.js";
+import { LONGHORN_DELETION_POLICIES } from "../../../../src/kube/api/storage.ts";
+import type { Draft } from "./draft.ts";
 
 export const REPLICATED_STORAGE = {
   replicatedStorage: {

@@ -1,5 +1,5 @@
 /** The feature for applications that close their port before they exit. */
-import type { Draft } from "./draft.js";
+import type { Draft } from "./draft.ts";
 
 export const SHUTDOWNS = {
   closesEarly: {

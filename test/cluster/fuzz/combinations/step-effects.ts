@@ -6,19 +6,19 @@
  * have its goal hold. For example, a `restoreData` at a fixed time has acted only if the store went back to its backup.
  */
 import { vi } from "vitest";
-import { present } from "../../../../src/base/assert.js";
-import { outcomeOfStep } from "../../../../src/base/metrics/runbooks.js";
-import type { Application } from "../../../../src/cluster/applications/application.js";
-import { Leadership } from "../../../../src/cluster/applications/leadership.js";
-import type { DataStep } from "../../../../src/cluster/applications/rules/model.js";
-import type { Cluster } from "../../../../src/cluster/cluster.js";
-import { nodesOf, podKey, resolveTargets } from "../../../../src/cluster/failures/failure-targets.js";
-import { RunbookLog } from "../../../../src/cluster/manual-actions/runbook-log.js";
-import type { ActorModel, ActorStep } from "../../../../src/cluster/model/manual-actions.js";
-import type { ScenarioModel } from "../../../../src/cluster/model/model.js";
-import { TAINT_OUT_OF_SERVICE } from "../../../../src/kube/api/well-known.js";
-import type { Finding } from "../../../laws/law.js";
-import { unstartedCluster } from "../../scenarios.js";
+import { present } from "../../../../src/base/assert.ts";
+import { outcomeOfStep } from "../../../../src/base/metrics/runbooks.ts";
+import type { Application } from "../../../../src/cluster/applications/application.ts";
+import { Leadership } from "../../../../src/cluster/applications/leadership.ts";
+import type { DataStep } from "../../../../src/cluster/applications/rules/model.ts";
+import type { Cluster } from "../../../../src/cluster/cluster.ts";
+import { nodesOf, podKey, resolveTargets } from "../../../../src/cluster/failures/failure-targets.ts";
+import { RunbookLog } from "../../../../src/cluster/manual-actions/runbook-log.ts";
+import type { ActorModel, ActorStep } from "../../../../src/cluster/model/manual-actions.ts";
+import type { ScenarioModel } from "../../../../src/cluster/model/model.ts";
+import { TAINT_OUT_OF_SERVICE } from "../../../../src/kube/api/well-known.ts";
+import type { Finding } from "../../../laws/law.ts";
+import { unstartedCluster } from "../../scenarios.ts";
 
 interface Reference {
   /** What the step changes. It is absent if the cluster does not show that. */

@@ -1,9 +1,9 @@
 /** Checks that the comparison with the published GPU packing experiment can fail. A step of CI reproduces its runs. */
 import { createHash } from "node:crypto";
 import { describe, expect, it } from "vitest";
-import { formatProblem, Problems } from "../../../../src/kube/read/problems.js";
-import { checkRun } from "../../../../tools/validation/gpu-packing/check.js";
-import { readPackingRecording } from "../../../../tools/validation/gpu-packing/recording.js";
+import { formatProblem, Problems } from "../../../../src/kube/read/problems.ts";
+import { checkRun } from "../../../../tools/validation/gpu-packing/check.ts";
+import { readPackingRecording } from "../../../../tools/validation/gpu-packing/recording.ts";
 
 const NODE = { name: "a", cpuMilli: 8000, memoryMib: 8192, gpus: 1, model: "T4" };
 const POD = { name: "p", cpuMilli: 1000, memoryMib: 1024, gpus: 1, gpuMilli: 600, models: [] };

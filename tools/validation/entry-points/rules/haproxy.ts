@@ -2,7 +2,7 @@
  * Models HAProxy 2.6: when its health checks mark a server down or up, and what happens to connections and
  * requests in the meantime. Measurements are in tools/recordings/front-doors. Times are in ms.
  */
-import { type Answer, answerOf, type Condition, type ConditionChange, conditionAt } from "./backend.js";
+import { type Answer, answerOf, type Condition, type ConditionChange, conditionAt } from "./backend.ts";
 
 export interface HaproxySettings {
   readonly mode: "tcp" | "http";

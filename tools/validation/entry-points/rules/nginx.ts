@@ -4,7 +4,7 @@
  * ngx_http_upstream_round_robin.c and the manual of ngx_http_proxy_module. Measurements are in
  * tools/recordings/front-doors.
  */
-import { answerOf, type ConditionChange, conditionAt } from "./backend.js";
+import { answerOf, type ConditionChange, conditionAt } from "./backend.ts";
 
 export interface NginxSettings {
   /**

@@ -1,9 +1,9 @@
 /** Converts CPU and memory to the units that the Cluster Autoscaler uses. */
 
-import { wholeValue } from "../../../../base/units/quantity.js";
-import type { PodInfo } from "../../../../policies/framework/pod-info.js";
-import { CPU, MEMORY } from "../../../../policies/framework/resource-ids.js";
-import type { NodeTemplate } from "./types.js";
+import { wholeValue } from "../../../../base/units/quantity.ts";
+import type { PodInfo } from "../../../../policies/framework/pod-info.ts";
+import { CPU, MEMORY } from "../../../../policies/framework/resource-ids.ts";
+import type { NodeTemplate } from "./types.ts";
 
 /** Returns the pod's request in millicores or millibytes. */
 export function podRequestOf({ shape }: PodInfo, name: "cpu" | "memory"): number {

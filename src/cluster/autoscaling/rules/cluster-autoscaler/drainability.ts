@@ -2,10 +2,10 @@
  * Decides whether the autoscaler may evict a pod to remove its node. Follows simulator/drainability/rules:
  * the first matching rule wins.
  */
-import { SelectorIndex } from "../../../../kube/api/selector-index.js";
-import type { PodInfo } from "../../../../policies/framework/pod-info.js";
-import type { DisruptionBudget } from "../../../../policies/framework/post-filter.js";
-import type { PodFacts } from "./types.js";
+import { SelectorIndex } from "../../../../kube/api/selector-index.ts";
+import type { PodInfo } from "../../../../policies/framework/pod-info.ts";
+import type { DisruptionBudget } from "../../../../policies/framework/post-filter.ts";
+import type { PodFacts } from "./types.ts";
 
 const SAFE_TO_EVICT = "cluster-autoscaler.kubernetes.io/safe-to-evict";
 const SAFE_LOCAL_VOLUMES = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes";

@@ -2,8 +2,8 @@
  * Groups pods that the scheduler treats identically, so that only one of each group has to be checked.
  * Follows core/scaleup/equivalence.
  */
-import type { PodInfo } from "../../../../policies/framework/pod-info.js";
-import type { FactsOf } from "./types.js";
+import type { PodInfo } from "../../../../policies/framework/pod-info.ts";
+import type { FactsOf } from "./types.ts";
 
 /** Pods of one controller with the same labels and spec, in input order. Never empty. */
 export interface PodGroup {

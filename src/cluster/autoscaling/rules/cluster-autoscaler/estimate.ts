@@ -3,13 +3,13 @@
  * estimator/binpacking_estimator.go and decreasing_pod_orderer.go.
  */
 
-import { milliValue, wholeValue } from "../../../../base/units/quantity.js";
-import { hasReason } from "../../../../policies/framework/decision.js";
-import type { PodInfo } from "../../../../policies/framework/pod-info.js";
-import { CPU, MEMORY } from "../../../../policies/framework/resource-ids.js";
-import type { PodGroup } from "./equivalence.js";
-import type { ClusterSimulation } from "./simulation.js";
-import type { NodeTemplate } from "./types.js";
+import { milliValue, wholeValue } from "../../../../base/units/quantity.ts";
+import { hasReason } from "../../../../policies/framework/decision.ts";
+import type { PodInfo } from "../../../../policies/framework/pod-info.ts";
+import { CPU, MEMORY } from "../../../../policies/framework/resource-ids.ts";
+import type { PodGroup } from "./equivalence.ts";
+import type { ClusterSimulation } from "./simulation.ts";
+import type { NodeTemplate } from "./types.ts";
 
 const HOSTNAME = "kubernetes.io/hostname";
 /** podtopologyspread.ErrReasonConstraintsNotMatch */

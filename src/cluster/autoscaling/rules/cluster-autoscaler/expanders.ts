@@ -1,7 +1,7 @@
 /** The built-in expanders (--expander), which choose the node group to scale up. Follows expander/*. */
-import type { PodInfo } from "../../../../policies/framework/pod-info.js";
-import { coresAndBytesOf, podRequestOf } from "./amounts.js";
-import type { NodeGroup } from "./types.js";
+import type { PodInfo } from "../../../../policies/framework/pod-info.ts";
+import { coresAndBytesOf, podRequestOf } from "./amounts.ts";
+import type { NodeGroup } from "./types.ts";
 
 /**
  * A node group that could be scaled up, with the number of nodes to add and the pods that would fit on them.

@@ -1,8 +1,8 @@
 /** Says why the Cluster Autoscaler keeps each node, and why it adds no node for a pod. */
-import { durationText } from "../../../../base/units/duration-text.js";
-import type { PodInfo } from "../../../../policies/framework/pod-info.js";
-import type { NodeVerdict, PodVerdict } from "../verdicts.js";
-import type { BlockingReason } from "./drainability.js";
+import { durationText } from "../../../../base/units/duration-text.ts";
+import type { PodInfo } from "../../../../policies/framework/pod-info.ts";
+import type { NodeVerdict, PodVerdict } from "../verdicts.ts";
+import type { BlockingReason } from "./drainability.ts";
 import {
   EMPTY_SCALE_DOWN_MEMORY,
   type GroupNode,
@@ -10,8 +10,8 @@ import {
   type ScaleDown,
   type ScaleDownFacts,
   scaleDown,
-} from "./scale-down.js";
-import { EXPENDABLE_PRIORITY_CUTOFF, MAX_SIZE_REACHED, type ScaleUp } from "./scale-up.js";
+} from "./scale-down.ts";
+import { EXPENDABLE_PRIORITY_CUTOFF, MAX_SIZE_REACHED, type ScaleUp } from "./scale-up.ts";
 
 /** Returns the reasons for the pods that no node group can take. */
 export function podVerdicts(

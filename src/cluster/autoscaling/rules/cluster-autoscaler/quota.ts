@@ -1,8 +1,8 @@
 /**
  * Cluster-wide limits on cores and memory (--cores-total, --memory-total). Follows resourcequotas/tracker.go.
  */
-import { coresAndBytesOf } from "./amounts.js";
-import type { NodeTemplate } from "./types.js";
+import { coresAndBytesOf } from "./amounts.ts";
+import type { NodeTemplate } from "./types.ts";
 
 export interface ClusterLimits {
   readonly cores?: number;

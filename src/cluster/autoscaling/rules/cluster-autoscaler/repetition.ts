@@ -2,8 +2,8 @@
  * Computes how long the Cluster Autoscaler's scale-down plan stays valid in an unchanged cluster, so that the
  * simulator can reuse the plan instead of recomputing it.
  */
-import { drainabilityHoldsUntilUs } from "./drainability.js";
-import type { ScaleDown, ScaleDownFacts, ScaleDownMemory } from "./scale-down.js";
+import { drainabilityHoldsUntilUs } from "./drainability.ts";
+import type { ScaleDown, ScaleDownFacts, ScaleDownMemory } from "./scale-down.ts";
 
 /**
  * Returns the time until which planning a scale-down again would give the same result, provided that the

@@ -4,20 +4,20 @@
  * autoscaler for Kubernetes 1.36.
  */
 
-import { milliValue } from "../../../../base/units/quantity.js";
-import type { PodInfo } from "../../../../policies/framework/pod-info.js";
-import type { DisruptionBudget } from "../../../../policies/framework/post-filter.js";
-import { coresAndBytesOf, podRequestOf } from "./amounts.js";
+import { milliValue } from "../../../../base/units/quantity.ts";
+import type { PodInfo } from "../../../../policies/framework/pod-info.ts";
+import type { DisruptionBudget } from "../../../../policies/framework/post-filter.ts";
+import { coresAndBytesOf, podRequestOf } from "./amounts.ts";
 import {
   type BlockingReason,
   drainabilityOf,
   isDaemonSetPod,
   isLongTerminating,
   RemainingBudgets,
-} from "./drainability.js";
-import { type ClusterLimits, Quota } from "./quota.js";
-import type { ClusterSimulation } from "./simulation.js";
-import type { FactsOf, NodeGroup, NodeTemplate } from "./types.js";
+} from "./drainability.ts";
+import { type ClusterLimits, Quota } from "./quota.ts";
+import type { ClusterSimulation } from "./simulation.ts";
+import type { FactsOf, NodeGroup, NodeTemplate } from "./types.ts";
 
 export interface ScaleDownOptions {
   /** --scale-down-utilization-threshold. A node exactly at the threshold counts as underutilised. */

@@ -3,15 +3,15 @@
  * how many nodes. Follows core/scaleup/orchestrator and core/podlistprocessor of the autoscaler for
  * Kubernetes 1.36.
  */
-import { hasReason } from "../../../../policies/framework/decision.js";
-import type { PodInfo } from "../../../../policies/framework/pod-info.js";
-import { groupPods, type PodGroup } from "./equivalence.js";
-import { estimate } from "./estimate.js";
-import { DEFAULT_EXPANDER, EXPANDERS, type ExpanderPriorities, type ExpansionOption } from "./expanders.js";
-import { type ClusterLimits, Quota } from "./quota.js";
-import { balance, type Growth, isSimilar } from "./similar.js";
-import type { ClusterSimulation } from "./simulation.js";
-import type { FactsOf, NodeGroup, NodeTemplate } from "./types.js";
+import { hasReason } from "../../../../policies/framework/decision.ts";
+import type { PodInfo } from "../../../../policies/framework/pod-info.ts";
+import { groupPods, type PodGroup } from "./equivalence.ts";
+import { estimate } from "./estimate.ts";
+import { DEFAULT_EXPANDER, EXPANDERS, type ExpanderPriorities, type ExpansionOption } from "./expanders.ts";
+import { type ClusterLimits, Quota } from "./quota.ts";
+import { balance, type Growth, isSimilar } from "./similar.ts";
+import type { ClusterSimulation } from "./simulation.ts";
+import type { FactsOf, NodeGroup, NodeTemplate } from "./types.ts";
 
 export interface ScaleUpOptions {
   /** The expanders, in order. Each one narrows the choice left by the previous one. */

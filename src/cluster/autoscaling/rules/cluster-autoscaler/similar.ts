@@ -2,9 +2,9 @@
  * Finds node groups with the same machine type in different zones, and balances new nodes across them.
  * Follows processors/nodegroupset.
  */
-import { milliValue, type Quantity } from "../../../../base/units/quantity.js";
-import { podRequestOf } from "./amounts.js";
-import type { NodeGroup, NodeTemplate } from "./types.js";
+import { milliValue, type Quantity } from "../../../../base/units/quantity.ts";
+import { podRequestOf } from "./amounts.ts";
+import type { NodeGroup, NodeTemplate } from "./types.ts";
 
 /** Labels that may differ between similar node groups. */
 const IGNORED_LABELS: ReadonlySet<string> = new Set([

@@ -3,13 +3,13 @@
  * pods are added to and removed from a scheduler cache, and the scheduler's own filters decide what fits. All
  * changes since a fork can be reverted.
  */
-import { assert } from "../../../../base/assert.js";
-import type { SchedulerCache } from "../../../../policies/framework/cache.js";
-import type { Rejection } from "../../../../policies/framework/decision.js";
-import type { FilterRunner } from "../../../../policies/framework/filter-runner.js";
-import { compileNode, type NodeFacts } from "../../../../policies/framework/node.js";
-import type { PodInfo } from "../../../../policies/framework/pod-info.js";
-import type { NodeTemplate } from "./types.js";
+import { assert } from "../../../../base/assert.ts";
+import type { SchedulerCache } from "../../../../policies/framework/cache.ts";
+import type { Rejection } from "../../../../policies/framework/decision.ts";
+import type { FilterRunner } from "../../../../policies/framework/filter-runner.ts";
+import { compileNode, type NodeFacts } from "../../../../policies/framework/node.ts";
+import type { PodInfo } from "../../../../policies/framework/pod-info.ts";
+import type { NodeTemplate } from "./types.ts";
 
 const HOSTNAME = "kubernetes.io/hostname";
 

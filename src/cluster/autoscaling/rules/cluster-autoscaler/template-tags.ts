@@ -3,11 +3,11 @@
  * knows the labels and taints of a self-managed group only from the tags of its Auto Scaling group. A missing tag is
  * given by the end of its key: `label/KEY` or `taint/KEY`.
  */
-import { listText } from "../../../../base/words.js";
-import type { Labels } from "../../../../kube/api/metadata.js";
-import type { PodSpec } from "../../../../kube/api/pods.js";
-import type { Taint } from "../../../../kube/api/tolerations.js";
-import { NODE_TEMPLATE_TAG } from "../../../../kube/api/well-known.js";
+import { listText } from "../../../../base/words.ts";
+import type { Labels } from "../../../../kube/api/metadata.ts";
+import type { PodSpec } from "../../../../kube/api/pods.ts";
+import type { Taint } from "../../../../kube/api/tolerations.ts";
+import { NODE_TEMPLATE_TAG } from "../../../../kube/api/well-known.ts";
 
 interface Template {
   readonly labels: Labels;

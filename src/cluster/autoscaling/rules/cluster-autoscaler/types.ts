@@ -1,8 +1,8 @@
 /** The Cluster Autoscaler's view of node groups and pods. Times are in µs on the caller's clock. */
-import type { Labels, ResourceList } from "../../../../kube/api/metadata.js";
-import type { PodPhase } from "../../../../kube/api/pods.js";
-import type { NodeFacts } from "../../../../policies/framework/node.js";
-import type { PodInfo } from "../../../../policies/framework/pod-info.js";
+import type { Labels, ResourceList } from "../../../../kube/api/metadata.ts";
+import type { PodPhase } from "../../../../kube/api/pods.ts";
+import type { NodeFacts } from "../../../../policies/framework/node.ts";
+import type { PodInfo } from "../../../../policies/framework/pod-info.ts";
 
 /** The cloud provider's description of a new node in a group. */
 export interface NodeTemplate {

@@ -4,12 +4,12 @@
  * description (processors/nodeinfosprovider/mixed_nodeinfos_processor.go). It can only raise the size of the group, and
  * the provider chooses the zone of each new node.
  */
-import { listText } from "../../../../base/words.js";
-import type { Labels } from "../../../../kube/api/metadata.js";
-import { providerOfNode } from "../../../../kube/providers/detect.js";
-import { productOfLabels } from "../../../../kube/providers/products.js";
-import { PROVIDERS, type ProviderName } from "../../../../kube/providers/table.js";
-import type { PodVerdict } from "../verdicts.js";
+import { listText } from "../../../../base/words.ts";
+import type { Labels } from "../../../../kube/api/metadata.ts";
+import { providerOfNode } from "../../../../kube/providers/detect.ts";
+import { productOfLabels } from "../../../../kube/providers/products.ts";
+import { PROVIDERS, type ProviderName } from "../../../../kube/providers/table.ts";
+import type { PodVerdict } from "../verdicts.ts";
 
 /**
  * Returns the zones that the provider's description of an empty group can have: the first on AWS (`getAsgTemplate`), and

@@ -3,14 +3,14 @@
  * or scaling policies, and minReplicas and maxReplicas. Follows normalizeDesiredReplicas and
  * normalizeDesiredReplicasWithBehaviors in pkg/controller/podautoscaler/horizontal.go.
  */
-import type { ScalingBehavior, ScalingRules } from "../../../../kube/api/autoscaling.js";
+import type { ScalingBehavior, ScalingRules } from "../../../../kube/api/autoscaling.ts";
 import type {
   Condition,
   HorizontalFacts,
   HorizontalMemory,
   NormalizationSteps,
   Timestamped,
-} from "./types.js";
+} from "./types.ts";
 
 const SECOND_US = 1_000_000;
 

@@ -2,8 +2,8 @@
  * One reconcile pass for one HorizontalPodAutoscaler. Follows reconcileAutoscaler in
  * pkg/controller/podautoscaler/horizontal.go of Kubernetes 1.36.
  */
-import { normalize, normalizeWithBehavior, recordScaleEvent } from "./limits.js";
-import { proposalOf } from "./proposals.js";
+import { normalize, normalizeWithBehavior, recordScaleEvent } from "./limits.ts";
+import { proposalOf } from "./proposals.ts";
 import type {
   Condition,
   Conditions,
@@ -13,7 +13,7 @@ import type {
   HorizontalStatus,
   NormalizationSteps,
   Proposal,
-} from "./types.js";
+} from "./types.ts";
 
 /**
  * Computes the desired replica count, the autoscaler's new status, and the history of recommendations and

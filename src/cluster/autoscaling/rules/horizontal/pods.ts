@@ -1,5 +1,5 @@
 /** Determines which pods count towards a metric, and sums their resource requests. */
-import type { HorizontalFlags, PodMetric, ScaledPod } from "./types.js";
+import type { HorizontalFlags, PodMetric, ScaledPod } from "./types.ts";
 
 export interface PodGroups {
   /** The number of pods whose metric is used. */

@@ -3,9 +3,9 @@
  * pkg/controller/podautoscaler/replica_calculator.go, including its integer milli-units and truncating
  * divisions.
  */
-import type { MetricSpec } from "../../../../kube/api/autoscaling.js";
-import { groupPods, type PodGroups, requestsOf } from "./pods.js";
-import type { HorizontalFacts, PodMetric, Proposal, ScaledPod } from "./types.js";
+import type { MetricSpec } from "../../../../kube/api/autoscaling.ts";
+import { groupPods, type PodGroups, requestsOf } from "./pods.ts";
+import type { HorizontalFacts, PodMetric, Proposal, ScaledPod } from "./types.ts";
 
 /** Returns the replica count that `metric` proposes, or undefined if the metric cannot be evaluated. */
 export function proposalOf(metric: MetricSpec, facts: HorizontalFacts): Proposal {

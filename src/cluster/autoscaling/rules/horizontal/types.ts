@@ -2,8 +2,8 @@
  * The inputs and outputs of one reconcile pass of a HorizontalPodAutoscaler. Times are in µs on the caller's
  * clock, and metric values are in milli-units (millicores, millibytes).
  */
-import type { HorizontalPodAutoscalerSpec, MetricSpec } from "../../../../kube/api/autoscaling.js";
-import type { PodPhase } from "../../../../kube/api/pods.js";
+import type { HorizontalPodAutoscalerSpec, MetricSpec } from "../../../../kube/api/autoscaling.ts";
+import type { PodPhase } from "../../../../kube/api/pods.ts";
 
 /** The controller's flags, and the only feature gate that affects its decisions. */
 export interface HorizontalFlags {

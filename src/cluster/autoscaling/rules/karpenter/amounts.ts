@@ -1,8 +1,8 @@
 /** Sums of resources. CPU is in millicores, and every other resource in whole units. */
-import { milliValue, type Quantity, wholeValue } from "../../../../base/units/quantity.js";
-import type { ResourceList } from "../../../../kube/api/metadata.js";
-import type { PodSpec } from "../../../../kube/api/pods.js";
-import { podRequestsOf } from "../../../../policies/framework/pod-requests.js";
+import { milliValue, type Quantity, wholeValue } from "../../../../base/units/quantity.ts";
+import type { ResourceList } from "../../../../kube/api/metadata.ts";
+import type { PodSpec } from "../../../../kube/api/pods.ts";
+import { podRequestsOf } from "../../../../policies/framework/pod-requests.ts";
 
 export type Amounts = Readonly<Record<string, number>>;
 

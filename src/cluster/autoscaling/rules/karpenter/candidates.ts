@@ -1,17 +1,17 @@
 /** Which nodes Karpenter may disrupt, in which order, and how many at a time (pkg/controllers/disruption). */
-import { MINUTE, type Micros } from "../../../../base/units/time.js";
-import { resolveIntOrPercent } from "../../../../kube/api/int-or-percent.js";
+import { MINUTE, type Micros } from "../../../../base/units/time.ts";
+import { resolveIntOrPercent } from "../../../../kube/api/int-or-percent.ts";
 import {
   type DisruptionReason,
   DO_NOT_DISRUPT,
   LABEL_CAPACITY_TYPE,
   type NodePoolBudget,
-} from "../../../../kube/api/karpenter.js";
-import { podDeletionCost } from "../../../../kube/api/pods.js";
-import { LABEL_ZONE } from "../../../../kube/api/well-known.js";
-import type { KarpenterCluster } from "./cluster.js";
-import { isMovable, protectedUntilUs } from "./pods.js";
-import type { ClaimState, KarpenterState, NodeState, PodState, PoolState } from "./types.js";
+} from "../../../../kube/api/karpenter.ts";
+import { podDeletionCost } from "../../../../kube/api/pods.ts";
+import { LABEL_ZONE } from "../../../../kube/api/well-known.ts";
+import type { KarpenterCluster } from "./cluster.ts";
+import { isMovable, protectedUntilUs } from "./pods.ts";
+import type { ClaimState, KarpenterState, NodeState, PodState, PoolState } from "./types.ts";
 
 export type Method = "empty" | "multi" | "single";
 

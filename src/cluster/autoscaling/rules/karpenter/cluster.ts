@@ -1,13 +1,13 @@
 /** Karpenter's state at one instant, with what all scheduling passes on that state have in common. */
 
-import type { IntOrPercent } from "../../../../kube/api/int-or-percent.js";
-import { TAINT_DISRUPTED } from "../../../../kube/api/karpenter.js";
-import { SelectorIndex } from "../../../../kube/api/selector-index.js";
-import { isTolerated } from "../../../../kube/api/tolerations.js";
-import { isActive, isMovable, protectedUntilUs, reasonToIgnore } from "./pods.js";
-import { byWeight, type ClaimTemplate, type ExistingNode, startingPoints } from "./templates.js";
-import { TopologyIndex } from "./topology.js";
-import type { KarpenterState, NodeState, PodBudget, PodState, PoolState } from "./types.js";
+import type { IntOrPercent } from "../../../../kube/api/int-or-percent.ts";
+import { TAINT_DISRUPTED } from "../../../../kube/api/karpenter.ts";
+import { SelectorIndex } from "../../../../kube/api/selector-index.ts";
+import { isTolerated } from "../../../../kube/api/tolerations.ts";
+import { isActive, isMovable, protectedUntilUs, reasonToIgnore } from "./pods.ts";
+import { byWeight, type ClaimTemplate, type ExistingNode, startingPoints } from "./templates.ts";
+import { TopologyIndex } from "./topology.ts";
+import type { KarpenterState, NodeState, PodBudget, PodState, PoolState } from "./types.ts";
 
 export class KarpenterCluster {
   readonly state: KarpenterState;

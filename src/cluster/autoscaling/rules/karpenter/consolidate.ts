@@ -2,13 +2,13 @@
  * Decides whether a set of nodes can be removed (computeConsolidation in Karpenter). Their pods must fit on the other
  * nodes and on at most one new node, which must be cheaper than the set.
  */
-import { LABEL_CAPACITY_TYPE } from "../../../../kube/api/karpenter.js";
-import { type DisruptionCandidate, podName, type Stay } from "./candidates.js";
-import type { KarpenterCluster } from "./cluster.js";
-import { priceOfNode, unmetMinValues, withOnlySpot, worstLaunchPrice } from "./instance-types.js";
-import { ANY_VALUE, allows } from "./requirements.js";
-import { schedule } from "./scheduler.js";
-import type { NodeState, PlannedClaim, PodState, Refusal, Schedule } from "./types.js";
+import { LABEL_CAPACITY_TYPE } from "../../../../kube/api/karpenter.ts";
+import { type DisruptionCandidate, podName, type Stay } from "./candidates.ts";
+import type { KarpenterCluster } from "./cluster.ts";
+import { priceOfNode, unmetMinValues, withOnlySpot, worstLaunchPrice } from "./instance-types.ts";
+import { ANY_VALUE, allows } from "./requirements.ts";
+import { schedule } from "./scheduler.ts";
+import type { NodeState, PlannedClaim, PodState, Refusal, Schedule } from "./types.ts";
 
 /** A single spot node is replaced only if this many cheaper types remain, which prevents a chain of replacements. */
 export const SPOT_TYPES_MIN = 15;

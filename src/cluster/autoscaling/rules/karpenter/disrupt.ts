@@ -2,7 +2,7 @@
  * A pass of Karpenter's disruption controller. It tries emptiness, multi-node consolidation and single-node
  * consolidation in turn. A method's command is validated after 15 s, and the first valid command ends the pass.
  */
-import { type Micros, SECOND } from "../../../../base/units/time.js";
+import { type Micros, SECOND } from "../../../../base/units/time.ts";
 import {
   allowedDisruptions,
   candidateOf,
@@ -10,10 +10,10 @@ import {
   type Method,
   type Stay,
   withinBudgets,
-} from "./candidates.js";
-import type { KarpenterCluster } from "./cluster.js";
-import { type Consolidation, consolidate, consolidateSeveral, simulateRemoval } from "./consolidate.js";
-import type { PoolState } from "./types.js";
+} from "./candidates.ts";
+import type { KarpenterCluster } from "./cluster.ts";
+import { type Consolidation, consolidate, consolidateSeveral, simulateRemoval } from "./consolidate.ts";
+import type { PoolState } from "./types.ts";
 
 export const METHODS: readonly Method[] = ["empty", "multi", "single"];
 export const VALIDATION_US: Micros = 15 * SECOND;

@@ -2,11 +2,11 @@
  * Chooses the next drifted node to replace (pkg/controllers/disruption/drift.go). A command has one node and any
  * number of replacements, whatever they cost, and is not validated.
  */
-import { allowedDisruptions, blockingPod, disruptable, type Stay } from "./candidates.js";
-import type { KarpenterCluster } from "./cluster.js";
-import { scheduleWithout } from "./consolidate.js";
-import { isMovable } from "./pods.js";
-import type { NodeState, Schedule } from "./types.js";
+import { allowedDisruptions, blockingPod, disruptable, type Stay } from "./candidates.ts";
+import type { KarpenterCluster } from "./cluster.ts";
+import { scheduleWithout } from "./consolidate.ts";
+import { isMovable } from "./pods.ts";
+import type { NodeState, Schedule } from "./types.ts";
 
 export interface DriftCommand extends Pick<Schedule, "claims" | "placed"> {
   readonly node: NodeState;

@@ -1,8 +1,8 @@
 /** Says why Karpenter keeps each node, and why it launches no node for a pod. */
-import { counted } from "../../../../base/text-table.js";
-import { durationText } from "../../../../base/units/duration-text.js";
-import { DO_NOT_DISRUPT } from "../../../../kube/api/karpenter.js";
-import type { NodeVerdict, PodVerdict } from "../verdicts.js";
+import { counted } from "../../../../base/text-table.ts";
+import { durationText } from "../../../../base/units/duration-text.ts";
+import { DO_NOT_DISRUPT } from "../../../../kube/api/karpenter.ts";
+import type { NodeVerdict, PodVerdict } from "../verdicts.ts";
 import {
   allowedDisruptions,
   candidateOf,
@@ -10,22 +10,22 @@ import {
   type Stay,
   type StayReason,
   withinBudgets,
-} from "./candidates.js";
-import type { KarpenterCluster } from "./cluster.js";
+} from "./candidates.ts";
+import type { KarpenterCluster } from "./cluster.ts";
 import {
   type Consolidation,
   consolidate,
   consolidateSeveral,
   refusalsText,
   SPOT_TYPES_MIN,
-} from "./consolidate.js";
-import { type Command, candidatesFor } from "./disrupt.js";
-import { replaceDrifted } from "./drift.js";
-import { launchesOf } from "./instance-types.js";
-import { disruptionPass } from "./pass.js";
-import { isMovable } from "./pods.js";
-import { schedule } from "./scheduler.js";
-import type { NodeState, PodState, Schedule } from "./types.js";
+} from "./consolidate.ts";
+import { type Command, candidatesFor } from "./disrupt.ts";
+import { replaceDrifted } from "./drift.ts";
+import { launchesOf } from "./instance-types.ts";
+import { disruptionPass } from "./pass.ts";
+import { isMovable } from "./pods.ts";
+import { schedule } from "./scheduler.ts";
+import type { NodeState, PodState, Schedule } from "./types.ts";
 
 export function podVerdicts(cluster: KarpenterCluster, { refused }: Schedule): PodVerdict[] {
   const getsNodeWithoutRules = (pod: PodState): boolean => {

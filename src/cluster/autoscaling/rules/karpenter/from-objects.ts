@@ -1,19 +1,19 @@
 /** Builds Karpenter's state from Kubernetes objects (pkg/controllers/state). */
-import type { Micros } from "../../../../base/units/time.js";
-import type { PodDisruptionBudget } from "../../../../kube/api/disruptions.js";
-import { LABEL_NODE_POOL, type NodeClaim } from "../../../../kube/api/karpenter.js";
-import type { Labels, ResourceList } from "../../../../kube/api/metadata.js";
-import type { Node } from "../../../../kube/api/nodes.js";
-import type { KubernetesObject } from "../../../../kube/api/objects.js";
-import { isTerminal, type Pod, type PodSpec } from "../../../../kube/api/pods.js";
-import { compileLabelSelector } from "../../../../kube/api/selectors.js";
-import type { Taint } from "../../../../kube/api/tolerations.js";
-import { TAINT_NOT_READY, TAINT_UNREACHABLE } from "../../../../kube/api/well-known.js";
-import { LABEL_INSTANCE_TYPE } from "../../../../kube/machines/allocatable.js";
-import type { VolumesView } from "../../../../policies/framework/volumes.js";
-import { amountsOf } from "./amounts.js";
-import type { InstanceType, KarpenterState, NodeState, PodState, PoolState } from "./types.js";
-import { volumeLimitsOf, volumesOf } from "./volumes.js";
+import type { Micros } from "../../../../base/units/time.ts";
+import type { PodDisruptionBudget } from "../../../../kube/api/disruptions.ts";
+import { LABEL_NODE_POOL, type NodeClaim } from "../../../../kube/api/karpenter.ts";
+import type { Labels, ResourceList } from "../../../../kube/api/metadata.ts";
+import type { Node } from "../../../../kube/api/nodes.ts";
+import type { KubernetesObject } from "../../../../kube/api/objects.ts";
+import { isTerminal, type Pod, type PodSpec } from "../../../../kube/api/pods.ts";
+import { compileLabelSelector } from "../../../../kube/api/selectors.ts";
+import type { Taint } from "../../../../kube/api/tolerations.ts";
+import { TAINT_NOT_READY, TAINT_UNREACHABLE } from "../../../../kube/api/well-known.ts";
+import { LABEL_INSTANCE_TYPE } from "../../../../kube/machines/allocatable.ts";
+import type { VolumesView } from "../../../../policies/framework/volumes.ts";
+import { amountsOf } from "./amounts.ts";
+import type { InstanceType, KarpenterState, NodeState, PodState, PoolState } from "./types.ts";
+import { volumeLimitsOf, volumesOf } from "./volumes.ts";
 
 /** The inputs that the Kubernetes objects do not contain. */
 export interface StateContext

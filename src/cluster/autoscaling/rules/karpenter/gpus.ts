@@ -1,14 +1,14 @@
 /** Applies the cluster's rule that a fractional GPU request must fit on one GPU. Karpenter itself checks only totals. */
-import type { PodSpec } from "../../../../kube/api/pods.js";
-import { GPU_MILLI } from "../../../../kube/api/well-known.js";
+import type { PodSpec } from "../../../../kube/api/pods.ts";
+import { GPU_MILLI } from "../../../../kube/api/well-known.ts";
 import {
   emptyCards,
   fitsCards,
   gpuDemandOf,
   leastFreeCards,
   take,
-} from "../../../../policies/framework/gpu-cards.js";
-import { type Amounts, requestsOf } from "./amounts.js";
+} from "../../../../policies/framework/gpu-cards.ts";
+import { type Amounts, requestsOf } from "./amounts.ts";
 
 /** Returns the free thousandths of each GPU after adding the pods, or undefined if one of them does not fit. */
 export function gpusAfter(

@@ -1,11 +1,11 @@
 /** Chooses and orders instance types and their offerings (pkg/cloudprovider in Karpenter). */
-import { LABEL_CAPACITY_TYPE } from "../../../../kube/api/karpenter.js";
-import type { Labels } from "../../../../kube/api/metadata.js";
-import { LABEL_ZONE } from "../../../../kube/api/well-known.js";
-import { LABEL_INSTANCE_TYPE } from "../../../../kube/machines/allocatable.js";
-import { intersects, type LabelRequirements, labelRequirements, narrowed, oneOf } from "./requirements.js";
-import type { InstanceType, Offering, PlannedClaim } from "./types.js";
-import { sortLikeGo } from "./unstable-sort.js";
+import { LABEL_CAPACITY_TYPE } from "../../../../kube/api/karpenter.ts";
+import type { Labels } from "../../../../kube/api/metadata.ts";
+import { LABEL_ZONE } from "../../../../kube/api/well-known.ts";
+import { LABEL_INSTANCE_TYPE } from "../../../../kube/machines/allocatable.ts";
+import { intersects, type LabelRequirements, labelRequirements, narrowed, oneOf } from "./requirements.ts";
+import type { InstanceType, Offering, PlannedClaim } from "./types.ts";
+import { sortLikeGo } from "./unstable-sort.ts";
 
 /** Describes a type whose offerings differ only in zone, capacity type and price. */
 export function instanceTypeOf(

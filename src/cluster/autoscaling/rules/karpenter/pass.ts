@@ -1,7 +1,7 @@
 /** Runs a whole disruption pass on a cluster in which only the clock moves, as in a dry run or a recording. */
-import type { Micros } from "../../../../base/units/time.js";
-import { KarpenterCluster } from "./cluster.js";
-import { type Command, METHODS, type MethodResult, runMethod, VALIDATION_US, validate } from "./disrupt.js";
+import type { Micros } from "../../../../base/units/time.ts";
+import { KarpenterCluster } from "./cluster.ts";
+import { type Command, METHODS, type MethodResult, runMethod, VALIDATION_US, validate } from "./disrupt.ts";
 
 export interface DisruptionPass {
   /** The methods that ran. Only the last one can have a command that passed validation. */

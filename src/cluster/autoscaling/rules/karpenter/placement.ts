@@ -1,13 +1,13 @@
 /** Tries one pod on one existing node or NodeClaim (ExistingNode.CanAdd and NodeClaim.CanAdd in Karpenter). */
-import { formatQuantity, fromMilli, fromWhole } from "../../../../base/units/quantity.js";
-import type { PodSpec } from "../../../../kube/api/pods.js";
-import { GPU_MILLI } from "../../../../kube/api/well-known.js";
-import type { HostPort } from "../../../../policies/framework/pod-info.js";
-import type { UsedPorts } from "../../../../policies/framework/ports.js";
-import { type Amounts, fits, minus, sumOf } from "./amounts.js";
-import { gpusAfter } from "./gpus.js";
-import { isLaunchable, unmetMinValues } from "./instance-types.js";
-import { untoleratedTaint } from "./pods.js";
+import { formatQuantity, fromMilli, fromWhole } from "../../../../base/units/quantity.ts";
+import type { PodSpec } from "../../../../kube/api/pods.ts";
+import { GPU_MILLI } from "../../../../kube/api/well-known.ts";
+import type { HostPort } from "../../../../policies/framework/pod-info.ts";
+import type { UsedPorts } from "../../../../policies/framework/ports.ts";
+import { type Amounts, fits, minus, sumOf } from "./amounts.ts";
+import { gpusAfter } from "./gpus.ts";
+import { isLaunchable, unmetMinValues } from "./instance-types.ts";
+import { untoleratedTaint } from "./pods.ts";
 import {
   ANY_VALUE,
   conflictingKey,
@@ -15,12 +15,12 @@ import {
   narrowed,
   requirementsOf,
   requirementText,
-} from "./requirements.js";
-import type { ExistingNode } from "./templates.js";
-import { domainsFor } from "./topology.js";
-import { TopologyGroup } from "./topology-group.js";
-import type { PlannedClaim, PodState, PodVolumes, Refusal } from "./types.js";
-import { exceedsVolumeLimits } from "./volumes.js";
+} from "./requirements.ts";
+import type { ExistingNode } from "./templates.ts";
+import { domainsFor } from "./topology.ts";
+import { TopologyGroup } from "./topology-group.ts";
+import type { PlannedClaim, PodState, PodVolumes, Refusal } from "./types.ts";
+import { exceedsVolumeLimits } from "./volumes.ts";
 
 /** A pod with the preferences that it has not dropped yet. */
 export interface Attempt {

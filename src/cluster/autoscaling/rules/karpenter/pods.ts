@@ -1,12 +1,12 @@
 /** What Karpenter derives from a pod: its requirements, the order of its preferences, and whether it can move. */
-import { type Micros, parseGoDuration } from "../../../../base/units/time.js";
-import type { NodeSelectorRequirement } from "../../../../kube/api/affinity.js";
-import { DO_NOT_DISRUPT, LABEL_CAPACITY_TYPE, LABEL_NODE_POOL } from "../../../../kube/api/karpenter.js";
-import type { PodSpec } from "../../../../kube/api/pods.js";
-import { isTolerated, type Taint, type Toleration } from "../../../../kube/api/tolerations.js";
-import { LABEL_HOSTNAME } from "../../../../kube/api/well-known.js";
-import { type LabelRequirements, labelRequirements, narrowed, requirementsOf } from "./requirements.js";
-import type { PodState } from "./types.js";
+import { type Micros, parseGoDuration } from "../../../../base/units/time.ts";
+import type { NodeSelectorRequirement } from "../../../../kube/api/affinity.ts";
+import { DO_NOT_DISRUPT, LABEL_CAPACITY_TYPE, LABEL_NODE_POOL } from "../../../../kube/api/karpenter.ts";
+import type { PodSpec } from "../../../../kube/api/pods.ts";
+import { isTolerated, type Taint, type Toleration } from "../../../../kube/api/tolerations.ts";
+import { LABEL_HOSTNAME } from "../../../../kube/api/well-known.ts";
+import { type LabelRequirements, labelRequirements, narrowed, requirementsOf } from "./requirements.ts";
+import type { PodState } from "./types.ts";
 
 export interface PodRequirements {
   /** The node selector and the first required node affinity term. */

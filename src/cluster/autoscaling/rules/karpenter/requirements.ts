@@ -6,15 +6,15 @@ import {
   LABEL_CAPACITY_TYPE,
   LABEL_NODE_POOL,
   type NodePoolRequirement,
-} from "../../../../kube/api/karpenter.js";
-import type { Labels } from "../../../../kube/api/metadata.js";
+} from "../../../../kube/api/karpenter.ts";
+import type { Labels } from "../../../../kube/api/metadata.ts";
 import {
   LABEL_REGION,
   LABEL_REGION_BETA,
   LABEL_ZONE,
   LABEL_ZONE_BETA,
-} from "../../../../kube/api/well-known.js";
-import { LABEL_INSTANCE_TYPE } from "../../../../kube/machines/allocatable.js";
+} from "../../../../kube/api/well-known.ts";
+import { LABEL_INSTANCE_TYPE } from "../../../../kube/machines/allocatable.ts";
 
 export interface Requirement {
   /** If true, `values` are excluded and all others within the bounds are allowed. */

@@ -2,20 +2,20 @@
  * One scheduling pass (Scheduler.Solve in Karpenter). Each pod, the largest first, goes to the first existing
  * node that accepts it, or else to a NodeClaim of this pass, or else to a new NodeClaim. Prices play no part.
  */
-import { formatQuantity } from "../../../../base/units/quantity.js";
-import type { PodSpec } from "../../../../kube/api/pods.js";
-import { LABEL_HOSTNAME } from "../../../../kube/api/well-known.js";
-import { hostPortsOf } from "../../../../policies/framework/shape.js";
-import { type Amounts, amountsOf, minus, requestsOf, sumOf } from "./amounts.js";
-import type { KarpenterCluster } from "./cluster.js";
-import { cheapestFirst } from "./instance-types.js";
-import { type Attempt, addToClaim, addToNode, type OpenClaim, Rejection } from "./placement.js";
-import { podRequirementsOf, relaxed } from "./pods.js";
-import { narrowed, oneOf } from "./requirements.js";
-import type { ClaimTemplate, ExistingNode } from "./templates.js";
-import { Topology } from "./topology.js";
-import type { NodeState, PlannedClaim, PodState, PoolState, Refusal, Schedule } from "./types.js";
-import { sortLikeGo } from "./unstable-sort.js";
+import { formatQuantity } from "../../../../base/units/quantity.ts";
+import type { PodSpec } from "../../../../kube/api/pods.ts";
+import { LABEL_HOSTNAME } from "../../../../kube/api/well-known.ts";
+import { hostPortsOf } from "../../../../policies/framework/shape.ts";
+import { type Amounts, amountsOf, minus, requestsOf, sumOf } from "./amounts.ts";
+import type { KarpenterCluster } from "./cluster.ts";
+import { cheapestFirst } from "./instance-types.ts";
+import { type Attempt, addToClaim, addToNode, type OpenClaim, Rejection } from "./placement.ts";
+import { podRequirementsOf, relaxed } from "./pods.ts";
+import { narrowed, oneOf } from "./requirements.ts";
+import type { ClaimTemplate, ExistingNode } from "./templates.ts";
+import { Topology } from "./topology.ts";
+import type { NodeState, PlannedClaim, PodState, PoolState, Refusal, Schedule } from "./types.ts";
+import { sortLikeGo } from "./unstable-sort.ts";
 
 /** A NodeClaim names at most this many instance types. */
 const INSTANCE_TYPES_MAX = 600;

@@ -1,18 +1,18 @@
 /** The starting points of a scheduling pass: a template for each NodePool, and the free capacity of each node. */
-import { LABEL_NODE_POOL, type NodePool } from "../../../../kube/api/karpenter.js";
-import type { PodSpec } from "../../../../kube/api/pods.js";
-import { LABEL_HOSTNAME } from "../../../../kube/api/well-known.js";
-import { UsedPorts } from "../../../../policies/framework/ports.js";
-import { hostPortsOf } from "../../../../policies/framework/shape.js";
-import { type Amounts, minus, requestsOf, sumOf } from "./amounts.js";
-import { gpusAfter } from "./gpus.js";
-import { isLaunchable, unmetMinValues } from "./instance-types.js";
+import { LABEL_NODE_POOL, type NodePool } from "../../../../kube/api/karpenter.ts";
+import type { PodSpec } from "../../../../kube/api/pods.ts";
+import { LABEL_HOSTNAME } from "../../../../kube/api/well-known.ts";
+import { UsedPorts } from "../../../../policies/framework/ports.ts";
+import { hostPortsOf } from "../../../../policies/framework/shape.ts";
+import { type Amounts, minus, requestsOf, sumOf } from "./amounts.ts";
+import { gpusAfter } from "./gpus.ts";
+import { isLaunchable, unmetMinValues } from "./instance-types.ts";
 import {
   podRequirementsOf,
   toleratingSoftTaints,
   untoleratedTaint,
   withoutFirstRequiredTerm,
-} from "./pods.js";
+} from "./pods.ts";
 import {
   conflictingKey,
   type LabelRequirements,
@@ -20,8 +20,8 @@ import {
   narrowed,
   oneOf,
   requirementsOf,
-} from "./requirements.js";
-import type { InstanceType, KarpenterState, NodeState, PodVolumes, PoolState } from "./types.js";
+} from "./requirements.ts";
+import type { InstanceType, KarpenterState, NodeState, PodVolumes, PoolState } from "./types.ts";
 
 /** What a node or a new NodeClaim has before a pass adds pods to it. */
 interface Start {

@@ -3,13 +3,13 @@
  * (TopologyGroup in Karpenter). Pods with equal constraints share a group.
  */
 
-import type { PodAffinityTerm, TopologySpreadConstraint } from "../../../../kube/api/affinity.js";
-import type { LabelSelector, Labels } from "../../../../kube/api/metadata.js";
-import type { PodSpec } from "../../../../kube/api/pods.js";
-import { compileLabelSelector, labelOf } from "../../../../kube/api/selectors.js";
-import type { Taint } from "../../../../kube/api/tolerations.js";
-import { LABEL_HOSTNAME } from "../../../../kube/api/well-known.js";
-import { untoleratedTaint } from "./pods.js";
+import type { PodAffinityTerm, TopologySpreadConstraint } from "../../../../kube/api/affinity.ts";
+import type { LabelSelector, Labels } from "../../../../kube/api/metadata.ts";
+import type { PodSpec } from "../../../../kube/api/pods.ts";
+import { compileLabelSelector, labelOf } from "../../../../kube/api/selectors.ts";
+import type { Taint } from "../../../../kube/api/tolerations.ts";
+import { LABEL_HOSTNAME } from "../../../../kube/api/well-known.ts";
+import { untoleratedTaint } from "./pods.ts";
 import {
   allows,
   conflictingKey,
@@ -18,8 +18,8 @@ import {
   narrowed,
   type Requirement,
   requirementsOf,
-} from "./requirements.js";
-import type { PodState } from "./types.js";
+} from "./requirements.ts";
+import type { PodState } from "./types.ts";
 
 export interface Constraint {
   /** Equal for constraints that share a group. */

@@ -2,11 +2,11 @@
  * Applies spread, affinity and anti-affinity constraints to nodes whose zone may not be chosen yet (Topology in
  * Karpenter). A constraint narrows the node's requirements to the domains in which the pod may run.
  */
-import type { PodSpec } from "../../../../kube/api/pods.js";
-import { labelOf } from "../../../../kube/api/selectors.js";
-import type { Taint } from "../../../../kube/api/tolerations.js";
-import { LABEL_HOSTNAME } from "../../../../kube/api/well-known.js";
-import { isActive } from "./pods.js";
+import type { PodSpec } from "../../../../kube/api/pods.ts";
+import { labelOf } from "../../../../kube/api/selectors.ts";
+import type { Taint } from "../../../../kube/api/tolerations.ts";
+import { LABEL_HOSTNAME } from "../../../../kube/api/well-known.ts";
+import { isActive } from "./pods.ts";
 import {
   ANY_VALUE,
   intersection,
@@ -14,10 +14,10 @@ import {
   labelRequirements,
   oneOf,
   type Requirement,
-} from "./requirements.js";
-import { poolRequirementsOf } from "./templates.js";
-import { affinityConstraint, type Constraint, spreadConstraint, TopologyGroup } from "./topology-group.js";
-import type { KarpenterState, NodeState, PodState, PoolState } from "./types.js";
+} from "./requirements.ts";
+import { poolRequirementsOf } from "./templates.ts";
+import { affinityConstraint, type Constraint, spreadConstraint, TopologyGroup } from "./topology-group.ts";
+import type { KarpenterState, NodeState, PodState, PoolState } from "./types.ts";
 
 interface BoundPod {
   readonly pod: PodState;

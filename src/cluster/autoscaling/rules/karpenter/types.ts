@@ -2,15 +2,15 @@
  * What Karpenter knows when it decides. The simulation, the dry run on a snapshot and the comparison with
  * recordings each build this state, and then call the same functions. Times are in µs since 1970.
  */
-import type { Micros } from "../../../../base/units/time.js";
-import type { PodDisruptionBudget } from "../../../../kube/api/disruptions.js";
-import type { IntOrPercent } from "../../../../kube/api/int-or-percent.js";
-import type { NodePool, NodePoolRequirement } from "../../../../kube/api/karpenter.js";
-import type { Labels } from "../../../../kube/api/metadata.js";
-import type { PodSpec } from "../../../../kube/api/pods.js";
-import type { Taint } from "../../../../kube/api/tolerations.js";
-import type { Amounts } from "./amounts.js";
-import type { LabelRequirements } from "./requirements.js";
+import type { Micros } from "../../../../base/units/time.ts";
+import type { PodDisruptionBudget } from "../../../../kube/api/disruptions.ts";
+import type { IntOrPercent } from "../../../../kube/api/int-or-percent.ts";
+import type { NodePool, NodePoolRequirement } from "../../../../kube/api/karpenter.ts";
+import type { Labels } from "../../../../kube/api/metadata.ts";
+import type { PodSpec } from "../../../../kube/api/pods.ts";
+import type { Taint } from "../../../../kube/api/tolerations.ts";
+import type { Amounts } from "./amounts.ts";
+import type { LabelRequirements } from "./requirements.ts";
 
 export interface KarpenterSettings {
   /** --preference-policy */

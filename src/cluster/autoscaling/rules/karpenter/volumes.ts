@@ -1,10 +1,10 @@
 /** What Karpenter derives from a pod's PersistentVolumeClaims (VolumeTopology and VolumeUsage in Karpenter). */
-import { driverOf } from "../../../../kube/api/migrated-volumes.js";
-import type { PersistentVolumeClaim } from "../../../../kube/api/storage.js";
-import { LABEL_HOSTNAME } from "../../../../kube/api/well-known.js";
-import { claimNameOf, podVolumesOf, type VolumesView } from "../../../../policies/framework/volumes.js";
-import type { Amounts } from "./amounts.js";
-import type { PodState, PodVolumes } from "./types.js";
+import { driverOf } from "../../../../kube/api/migrated-volumes.ts";
+import type { PersistentVolumeClaim } from "../../../../kube/api/storage.ts";
+import { LABEL_HOSTNAME } from "../../../../kube/api/well-known.ts";
+import { claimNameOf, podVolumesOf, type VolumesView } from "../../../../policies/framework/volumes.ts";
+import type { Amounts } from "./amounts.ts";
+import type { PodState, PodVolumes } from "./types.ts";
 
 const NO_VOLUMES: PodVolumes = { terms: [], drivers: new Map(), problem: undefined };
 

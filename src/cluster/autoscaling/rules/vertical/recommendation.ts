@@ -2,7 +2,7 @@
  * Recommends resource requests from a workload's past usage, as the VerticalPodAutoscaler's recommender does
  * with its default settings. Follows pkg/recommender/logic/{recommender,estimator}.go.
  */
-import { UsageHistogram } from "./usage-histogram.js";
+import { UsageHistogram } from "./usage-histogram.ts";
 
 const MINUTE_US = 60_000_000;
 const DAY_US = 1_440 * MINUTE_US;

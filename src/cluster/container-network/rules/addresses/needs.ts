@@ -2,8 +2,8 @@
  * Compares the IP addresses that a cluster needs with the number that its pod and Service CIDR ranges
  * provide.
  */
-import type { KubernetesObject } from "../../../../kube/api/objects.js";
-import type { AddressCapacity } from "./plan.js";
+import type { KubernetesObject } from "../../../../kube/api/objects.ts";
+import type { AddressCapacity } from "./plan.ts";
 
 export interface AddressNeeds {
   readonly nodes: number;

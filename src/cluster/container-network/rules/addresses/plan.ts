@@ -2,8 +2,8 @@
  * Validates a cluster's address plan and computes its capacity. The limits are those of Kubernetes' node IPAM
  * (cmd/kube-controller-manager, pkg/controller/nodeipam) and of the API server's --service-cluster-ip-range.
  */
-import { type AddressRange, BITS, type Family, mustParseRange, rangesOverlap } from "./range.js";
-import { type AddressUse, checkRangeUse, type RangeProblem } from "./special.js";
+import { type AddressRange, BITS, type Family, mustParseRange, rangesOverlap } from "./range.ts";
+import { type AddressUse, checkRangeUse, type RangeProblem } from "./special.ts";
 
 /** An address range, with its purpose and its path in the scenario file. */
 export interface UsedRange {

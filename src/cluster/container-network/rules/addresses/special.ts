@@ -2,7 +2,7 @@
  * Checks ranges for pods, Services and nodes against the IANA special-purpose address registries (RFC 6890).
  * Address classes are obsolete, but the messages mention them because they are widely known.
  */
-import { type AddressRange, mustParseRange, rangesOverlap } from "./range.js";
+import { type AddressRange, mustParseRange, rangesOverlap } from "./range.ts";
 
 /** The purpose of a range in a cluster. */
 export type AddressUse = "pods" | "services" | "nodes";

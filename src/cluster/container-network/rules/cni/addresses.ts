@@ -1,9 +1,9 @@
 /** Computes how many pod addresses a node and a cluster have under each IPAM mode. */
 
-import { type AddressPlan, capacityOf } from "../addresses/plan.js";
-import { BITS } from "../addresses/range.js";
-import type { SubnetAddressing } from "./subnets.js";
-import type { Ipam } from "./types.js";
+import { type AddressPlan, capacityOf } from "../addresses/plan.ts";
+import { BITS } from "../addresses/range.ts";
+import type { SubnetAddressing } from "./subnets.ts";
+import type { Ipam } from "./types.ts";
 
 export interface PodAddressing {
   /**

@@ -1,4 +1,4 @@
-import { type ContainerNetwork, STATIC } from "./types.js";
+import { type ContainerNetwork, STATIC } from "./types.ts";
 
 /** Pods get addresses of the VPC, so there is no overlay. `network.addresses.subnets` sets how many there are. */
 export const awsVpcCni: ContainerNetwork = {

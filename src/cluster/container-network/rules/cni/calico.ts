@@ -1,4 +1,4 @@
-import { type ContainerNetwork, type Convergence, STATIC } from "./types.js";
+import { type ContainerNetwork, type Convergence, STATIC } from "./types.ts";
 
 /** calico/node's bird.cfg.template sets an error wait of 5 s and a connect retry of 5 s, and keeps BIRD's hold time. */
 const BIRD: Convergence = { kind: "bgp", holdMs: 240_000, errorWaitMs: 5000, retryMs: 5000 };

@@ -1,4 +1,4 @@
-import { type ContainerNetwork, STATIC } from "./types.js";
+import { type ContainerNetwork, STATIC } from "./types.ts";
 
 /** Canal combines flannel's networking with Calico's policy enforcement. */
 export const canal: ContainerNetwork = {

@@ -1,4 +1,4 @@
-import { type ContainerNetwork, type Convergence, STATIC } from "./types.js";
+import { type ContainerNetwork, type Convergence, STATIC } from "./types.ts";
 
 /**
  * CiliumBGPPeerConfig defaults to hold time 90 s and connect retry 120 s. GoBGP stays idle for 30 s after a

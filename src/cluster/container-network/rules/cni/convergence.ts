@@ -3,9 +3,9 @@
  * ms, and random numbers are uniform in [0, 1).
  */
 
-import { holdExpiresMs, jittered } from "../../../entry-points/rules/bgp.js";
-import type { RandomSource } from "../../../entry-points/rules/host-failures.js";
-import type { Convergence } from "./types.js";
+import { holdExpiresMs, jittered } from "../../../entry-points/rules/bgp.ts";
+import type { RandomSource } from "../../../entry-points/rules/host-failures.ts";
+import type { Convergence } from "./types.ts";
 
 /** Returns the time from a link failure until it is detected, or Infinity if it never is. */
 export function detectionDelayMs(network: Convergence, random: RandomSource): number {

@@ -1,4 +1,4 @@
-import { type ContainerNetwork, STATIC } from "./types.js";
+import { type ContainerNetwork, STATIC } from "./types.ts";
 
 /** Flannel only sets up a tunnel or a route to each node's pod CIDR. */
 export const flannel: ContainerNetwork = {

@@ -1,4 +1,4 @@
-import type { ContainerNetwork, Convergence } from "./types.js";
+import type { ContainerNetwork, Convergence } from "./types.ts";
 
 /** GoBGP's defaults: hold time 90 s, connect retry 120 s, and 30 s idle after a reset. */
 const GOBGP: Convergence = { kind: "bgp", holdMs: 90_000, errorWaitMs: 30_000, retryMs: 120_000 };

@@ -1,12 +1,12 @@
 /** The built-in container networks that a scenario can select by name. */
-import { awsVpcCni } from "./aws-vpc-cni.js";
-import { calico } from "./calico.js";
-import { canal } from "./canal.js";
-import { cilium } from "./cilium.js";
-import { flannel } from "./flannel.js";
-import { kubeRouter } from "./kube-router.js";
-import type { ContainerNetwork } from "./types.js";
-import { weave } from "./weave.js";
+import { awsVpcCni } from "./aws-vpc-cni.ts";
+import { calico } from "./calico.ts";
+import { canal } from "./canal.ts";
+import { cilium } from "./cilium.ts";
+import { flannel } from "./flannel.ts";
+import { kubeRouter } from "./kube-router.ts";
+import type { ContainerNetwork } from "./types.ts";
+import { weave } from "./weave.ts";
 
 export const CONTAINER_NETWORKS: readonly ContainerNetwork[] = [
   flannel,

@@ -1,4 +1,4 @@
-import type { ContainerNetwork, Convergence } from "./types.js";
+import type { ContainerNetwork, Convergence } from "./types.ts";
 
 /**
  * A connection is closed after six missed heartbeats, sent 10 s apart (router: SlowHeartbeat,

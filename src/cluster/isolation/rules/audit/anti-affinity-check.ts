@@ -2,11 +2,11 @@
  * Checks a pod anti-affinity term against running pods. No pod of the workload may share a topology domain
  * with another pod that the term matches.
  */
-import type { Labels } from "../../../../kube/api/metadata.js";
-import type { AffinityTerm } from "../../../../policies/framework/pod-info.js";
-import type { Check, CheckedRule, CheckScope, PodKind } from "./check.js";
-import { Revisions } from "./revisions.js";
-import type { DomainColumn } from "./topology.js";
+import type { Labels } from "../../../../kube/api/metadata.ts";
+import type { AffinityTerm } from "../../../../policies/framework/pod-info.ts";
+import type { Check, CheckedRule, CheckScope, PodKind } from "./check.ts";
+import { Revisions } from "./revisions.ts";
+import type { DomainColumn } from "./topology.ts";
 
 const OWN = 1;
 const MATCHED = 2;

@@ -3,21 +3,21 @@
  * audit is therefore notified of each pod and node change, and updates only the checks that the change
  * affects. This way it knows at all times which rules are violated.
  */
-import type { Labels } from "../../../../kube/api/metadata.js";
-import type { Taint } from "../../../../kube/api/tolerations.js";
-import { claimNameOf, podVolumesOf } from "../../../../policies/framework/volumes.js";
-import { DOMAINS, type Domain, TOPOLOGY_KEYS } from "../dimensions.js";
-import type { IsolationRule } from "../rules.js";
-import type { Workload } from "../workloads.js";
-import type { Check, PodKind } from "./check.js";
-import { CheckIndex } from "./check-index.js";
-import { type CheckContext, checksOfManifest, checksOfRule } from "./create-checks.js";
-import { PodDistribution, SurvivorsCheck } from "./pod-distribution.js";
-import { ComputeCheck, PreemptionCheck } from "./pod-spec-check.js";
-import { Capacity, QuotaCheck } from "./quota-check.js";
-import { SpreadCheck } from "./spread-check.js";
-import { type AuditedNode, AuditTopology, type DomainColumn } from "./topology.js";
-import { WriterCheck } from "./writer-check.js";
+import type { Labels } from "../../../../kube/api/metadata.ts";
+import type { Taint } from "../../../../kube/api/tolerations.ts";
+import { claimNameOf, podVolumesOf } from "../../../../policies/framework/volumes.ts";
+import { DOMAINS, type Domain, TOPOLOGY_KEYS } from "../dimensions.ts";
+import type { IsolationRule } from "../rules.ts";
+import type { Workload } from "../workloads.ts";
+import type { Check, PodKind } from "./check.ts";
+import { CheckIndex } from "./check-index.ts";
+import { type CheckContext, checksOfManifest, checksOfRule } from "./create-checks.ts";
+import { PodDistribution, SurvivorsCheck } from "./pod-distribution.ts";
+import { ComputeCheck, PreemptionCheck } from "./pod-spec-check.ts";
+import { Capacity, QuotaCheck } from "./quota-check.ts";
+import { SpreadCheck } from "./spread-check.ts";
+import { type AuditedNode, AuditTopology, type DomainColumn } from "./topology.ts";
+import { WriterCheck } from "./writer-check.ts";
 
 export interface AuditSetup {
   readonly nodes: readonly AuditedNode[];

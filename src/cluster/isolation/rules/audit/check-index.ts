@@ -1,6 +1,6 @@
-import { LabelIndex } from "../../../../kube/api/label-index.js";
-import { labelText } from "../../../../kube/api/selectors.js";
-import type { Check, PodKind } from "./check.js";
+import { LabelIndex } from "../../../../kube/api/label-index.ts";
+import { labelText } from "../../../../kube/api/selectors.ts";
+import type { Check, PodKind } from "./check.ts";
 
 const ANY_POD = "";
 

@@ -1,7 +1,7 @@
 /** The interface of the isolation audit's checks. A check evaluates one rule, usually for one workload. */
-import type { Labels } from "../../../../kube/api/metadata.js";
-import type { PodSpec } from "../../../../kube/api/pods.js";
-import type { Dimension, Level } from "../dimensions.js";
+import type { Labels } from "../../../../kube/api/metadata.ts";
+import type { PodSpec } from "../../../../kube/api/pods.ts";
+import type { Dimension, Level } from "../dimensions.ts";
 
 /**
  * Describes a group of pods that have the same workload, labels and spec, so that the isolation checks treat

@@ -1,25 +1,25 @@
 /** Builds the audit's checks from the scenario's rules and from the constraints in the manifests. */
 
-import type { PodAffinityTerm, TopologySpreadConstraint } from "../../../../kube/api/affinity.js";
-import type { Labels } from "../../../../kube/api/metadata.js";
-import type { PodSpec } from "../../../../kube/api/pods.js";
-import { securityViolation } from "../../../../kube/api/security.js";
-import { compileRequiredNodeAffinity } from "../../../../policies/framework/node-selector.js";
-import { compileAffinityTerm, compileSpreadConstraint } from "../../../../policies/framework/pod-terms.js";
-import { domainOfKey, type Level, TOPOLOGY_KEYS } from "../dimensions.js";
-import { matching } from "../enforce.js";
-import { fieldsOf, taintOf } from "../fields.js";
-import type { IsolationRule } from "../rules.js";
-import type { Workload } from "../workloads.js";
-import { AntiAffinityCheck } from "./anti-affinity-check.js";
-import type { Check, CheckedRule, PodKind } from "./check.js";
-import { ExclusiveCheck, PlacementCheck } from "./placement-check.js";
-import { type PodDistribution, SurvivorsCheck } from "./pod-distribution.js";
-import { ComputeCheck, PodSpecCheck, PreemptionCheck } from "./pod-spec-check.js";
-import { type Capacity, QuotaCheck } from "./quota-check.js";
-import { SpreadCheck } from "./spread-check.js";
-import type { AuditTopology } from "./topology.js";
-import { WriterCheck } from "./writer-check.js";
+import type { PodAffinityTerm, TopologySpreadConstraint } from "../../../../kube/api/affinity.ts";
+import type { Labels } from "../../../../kube/api/metadata.ts";
+import type { PodSpec } from "../../../../kube/api/pods.ts";
+import { securityViolation } from "../../../../kube/api/security.ts";
+import { compileRequiredNodeAffinity } from "../../../../policies/framework/node-selector.ts";
+import { compileAffinityTerm, compileSpreadConstraint } from "../../../../policies/framework/pod-terms.ts";
+import { domainOfKey, type Level, TOPOLOGY_KEYS } from "../dimensions.ts";
+import { matching } from "../enforce.ts";
+import { fieldsOf, taintOf } from "../fields.ts";
+import type { IsolationRule } from "../rules.ts";
+import type { Workload } from "../workloads.ts";
+import { AntiAffinityCheck } from "./anti-affinity-check.ts";
+import type { Check, CheckedRule, PodKind } from "./check.ts";
+import { ExclusiveCheck, PlacementCheck } from "./placement-check.ts";
+import { type PodDistribution, SurvivorsCheck } from "./pod-distribution.ts";
+import { ComputeCheck, PodSpecCheck, PreemptionCheck } from "./pod-spec-check.ts";
+import { type Capacity, QuotaCheck } from "./quota-check.ts";
+import { SpreadCheck } from "./spread-check.ts";
+import type { AuditTopology } from "./topology.ts";
+import { WriterCheck } from "./writer-check.ts";
 
 /** The cluster state that checks need in addition to their rule. */
 export interface CheckContext {

@@ -2,7 +2,7 @@
  * Counts pods per topology domain, such as a zone or a node, and provides the minimum and maximum without
  * scanning all domains.
  */
-import { assert } from "../../../../base/assert.js";
+import { assert } from "../../../../base/assert.ts";
 
 export class DomainCounts {
   /** Domains without pods have no entry. */

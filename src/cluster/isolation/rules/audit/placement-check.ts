@@ -1,7 +1,7 @@
 /** Checks for rules that restrict pods to certain nodes, or dedicate nodes to certain pods. */
 
-import { isTolerated, type Taint } from "../../../../kube/api/tolerations.js";
-import type { Check, CheckedRule, CheckScope, PodKind } from "./check.js";
+import { isTolerated, type Taint } from "../../../../kube/api/tolerations.ts";
+import type { Check, CheckedRule, CheckScope, PodKind } from "./check.ts";
 
 const OWN = 1;
 const FOREIGN = 2;

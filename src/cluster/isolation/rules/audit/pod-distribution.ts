@@ -3,11 +3,11 @@
  * survive the loss of one such failure domain.
  */
 
-import { DOMAINS, type Domain } from "../dimensions.js";
-import { minSurvivors, type SurvivorMinimum } from "../rules.js";
-import type { Check, CheckedRule, CheckScope } from "./check.js";
-import { DomainCounts } from "./domain-counts.js";
-import type { DomainColumn } from "./topology.js";
+import { DOMAINS, type Domain } from "../dimensions.ts";
+import { minSurvivors, type SurvivorMinimum } from "../rules.ts";
+import type { Check, CheckedRule, CheckScope } from "./check.ts";
+import { DomainCounts } from "./domain-counts.ts";
+import type { DomainColumn } from "./topology.ts";
 
 /** Counts the pods of one workload that are on nodes that are up. */
 export class PodDistribution {

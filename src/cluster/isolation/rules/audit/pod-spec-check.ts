@@ -1,7 +1,7 @@
 /** Checks for rules that do not depend on where a pod is placed. */
-import { hasExclusiveCores, isGuaranteed } from "../../../../kube/api/qos.js";
-import type { ComputeGuarantee } from "../rules.js";
-import type { Check, CheckedRule, CheckScope, PodKind } from "./check.js";
+import { hasExclusiveCores, isGuaranteed } from "../../../../kube/api/qos.ts";
+import type { ComputeGuarantee } from "../rules.ts";
+import type { Check, CheckedRule, CheckScope, PodKind } from "./check.ts";
 
 const OWN = 1;
 

@@ -3,12 +3,12 @@
  * or a fraction of the cluster's capacity.
  */
 
-import { milliValue, type Quantity, wholeValue } from "../../../../base/units/quantity.js";
-import type { ResourceList } from "../../../../kube/api/metadata.js";
-import type { PodSpec } from "../../../../kube/api/pods.js";
-import { podRequestsOf, roundedAmount } from "../../../../policies/framework/pod-requests.js";
-import type { Bound } from "../rules.js";
-import type { Check, CheckedRule, CheckScope, PodKind } from "./check.js";
+import { milliValue, type Quantity, wholeValue } from "../../../../base/units/quantity.ts";
+import type { ResourceList } from "../../../../kube/api/metadata.ts";
+import type { PodSpec } from "../../../../kube/api/pods.ts";
+import { podRequestsOf, roundedAmount } from "../../../../policies/framework/pod-requests.ts";
+import type { Bound } from "../rules.ts";
+import type { Check, CheckedRule, CheckScope, PodKind } from "./check.ts";
 
 /** The total allocatable resources of the nodes that exist and are up. CPU is in millicores. */
 export class Capacity {

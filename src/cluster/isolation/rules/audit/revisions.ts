@@ -2,8 +2,8 @@
  * Implements matchLabelKeys: anti-affinity and spreading apply only among pods with the same values for these
  * labels. Each such group is called a revision.
  */
-import type { Labels } from "../../../../kube/api/metadata.js";
-import { labelOf } from "../../../../kube/api/selectors.js";
+import type { Labels } from "../../../../kube/api/metadata.ts";
+import { labelOf } from "../../../../kube/api/selectors.ts";
 
 export class Revisions {
   readonly #keys: readonly string[];

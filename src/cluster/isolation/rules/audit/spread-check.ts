@@ -2,12 +2,12 @@
  * Checks a topology spread constraint against running pods, counting them as the PodTopologySpread plugin
  * does (podtopologyspread/filtering.go).
  */
-import { neededLabels } from "../../../../kube/api/selectors.js";
-import type { SpreadConstraint } from "../../../../policies/framework/pod-info.js";
-import type { Check, CheckedRule, CheckScope, PodKind } from "./check.js";
-import { DomainCounts } from "./domain-counts.js";
-import { Revisions } from "./revisions.js";
-import type { EligibleNodes } from "./topology.js";
+import { neededLabels } from "../../../../kube/api/selectors.ts";
+import type { SpreadConstraint } from "../../../../policies/framework/pod-info.ts";
+import type { Check, CheckedRule, CheckScope, PodKind } from "./check.ts";
+import { DomainCounts } from "./domain-counts.ts";
+import { Revisions } from "./revisions.ts";
+import type { EligibleNodes } from "./topology.ts";
 
 export class SpreadCheck implements Check {
   readonly ruling: CheckedRule;

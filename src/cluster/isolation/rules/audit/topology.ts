@@ -1,10 +1,10 @@
 /** Maps nodes to topology domains, and tracks which nodes are eligible for each spread constraint. */
-import type { Labels, ResourceList } from "../../../../kube/api/metadata.js";
-import type { PodSpec } from "../../../../kube/api/pods.js";
-import { labelOf } from "../../../../kube/api/selectors.js";
-import { type Taint, toleratesAll } from "../../../../kube/api/tolerations.js";
-import { compileRequiredNodeAffinity } from "../../../../policies/framework/node-selector.js";
-import type { NodeInfo } from "../../../../policies/framework/view.js";
+import type { Labels, ResourceList } from "../../../../kube/api/metadata.ts";
+import type { PodSpec } from "../../../../kube/api/pods.ts";
+import { labelOf } from "../../../../kube/api/selectors.ts";
+import { type Taint, toleratesAll } from "../../../../kube/api/tolerations.ts";
+import { compileRequiredNodeAffinity } from "../../../../policies/framework/node-selector.ts";
+import type { NodeInfo } from "../../../../policies/framework/view.ts";
 
 /** The node fields that the audit needs. */
 export interface AuditedNode {

@@ -2,7 +2,7 @@
  * Checks that each volume has at most one writer. It counts the pods whose containers are really running,
  * regardless of their status in the API.
  */
-import type { Check, CheckedRule, CheckScope } from "./check.js";
+import type { Check, CheckedRule, CheckScope } from "./check.ts";
 
 export class WriterCheck implements Check {
   readonly ruling: CheckedRule;

@@ -1,12 +1,12 @@
 /** The descheduler's view of the cluster, and its own check of whether a pod fits on a node (pkg/descheduler/node). */
-import type { Micros } from "../../../../base/units/time.js";
-import type { Labels, ResourceList } from "../../../../kube/api/metadata.js";
-import type { PodSpec } from "../../../../kube/api/pods.js";
-import { compileLabelSelector, labelOf } from "../../../../kube/api/selectors.js";
-import { toleratesAll } from "../../../../kube/api/tolerations.js";
-import { compileRequiredNodeAffinity } from "../../../../policies/framework/node-selector.js";
-import { amountOf, podRequestsOf } from "../../../../policies/framework/pod-requests.js";
-import type { NodeInfo } from "../../../../policies/framework/view.js";
+import type { Micros } from "../../../../base/units/time.ts";
+import type { Labels, ResourceList } from "../../../../kube/api/metadata.ts";
+import type { PodSpec } from "../../../../kube/api/pods.ts";
+import { compileLabelSelector, labelOf } from "../../../../kube/api/selectors.ts";
+import { toleratesAll } from "../../../../kube/api/tolerations.ts";
+import { compileRequiredNodeAffinity } from "../../../../policies/framework/node-selector.ts";
+import { amountOf, podRequestsOf } from "../../../../policies/framework/pod-requests.ts";
+import type { NodeInfo } from "../../../../policies/framework/view.ts";
 
 export interface ReadyNode extends NodeInfo {
   readonly allocatable: ResourceList;

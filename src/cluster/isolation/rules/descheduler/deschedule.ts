@@ -2,13 +2,13 @@
  * One round of the descheduler (sigs.k8s.io/descheduler, runProfiles). What it evicts next depends on which
  * evictions the API server has granted, so a round is a generator that the caller resumes with each answer.
  */
-import { unreachable } from "../../../../base/assert.js";
-import { type ClusterView, type ReadyNode, Requests } from "./cluster-view.js";
-import { EvictionLog, type Evictions, Evictor, matcherOf } from "./evictor.js";
-import { removeAffinityViolations, removeDuplicates, removeUntolerated } from "./misplaced.js";
-import type { DeschedulerPlugin, DeschedulerPolicy } from "./policy.js";
-import { removeSkew } from "./spread.js";
-import { packLoad, spreadLoad } from "./utilization.js";
+import { unreachable } from "../../../../base/assert.ts";
+import { type ClusterView, type ReadyNode, Requests } from "./cluster-view.ts";
+import { EvictionLog, type Evictions, Evictor, matcherOf } from "./evictor.ts";
+import { removeAffinityViolations, removeDuplicates, removeUntolerated } from "./misplaced.ts";
+import type { DeschedulerPlugin, DeschedulerPolicy } from "./policy.ts";
+import { removeSkew } from "./spread.ts";
+import { packLoad, spreadLoad } from "./utilization.ts";
 
 export function* deschedule(view: ClusterView, policy: DeschedulerPolicy): Evictions {
   const isSelected = matcherOf(policy.nodeSelector);

@@ -1,11 +1,11 @@
 /** The DefaultEvictor's filters (plugins/defaultevictor) and the limits of one round (pkg/descheduler/evictions). */
-import type { ExceededThreshold } from "../../../../base/metrics/cause-facts.js";
-import type { LabelSelector } from "../../../../kube/api/metadata.js";
-import { isMirrorPod } from "../../../../kube/api/pods.js";
-import { compileLabelSelector, type LabelsMatcher } from "../../../../kube/api/selectors.js";
-import { CRITICAL_PRIORITY } from "../../../../kube/api/well-known.js";
-import type { BoundPod, ClusterView, Requests } from "./cluster-view.js";
-import type { DeschedulerPolicy, EvictorArgs, PodProtection, PodScope } from "./policy.js";
+import type { ExceededThreshold } from "../../../../base/metrics/cause-facts.ts";
+import type { LabelSelector } from "../../../../kube/api/metadata.ts";
+import { isMirrorPod } from "../../../../kube/api/pods.ts";
+import { compileLabelSelector, type LabelsMatcher } from "../../../../kube/api/selectors.ts";
+import { CRITICAL_PRIORITY } from "../../../../kube/api/well-known.ts";
+import type { BoundPod, ClusterView, Requests } from "./cluster-view.ts";
+import type { DeschedulerPolicy, EvictorArgs, PodProtection, PodScope } from "./policy.ts";
 
 const EVICT_ANNOTATION = "descheduler.alpha.kubernetes.io/evict";
 export const NO_EVICTION_ANNOTATION = "descheduler.alpha.kubernetes.io/prefer-no-eviction";

@@ -1,16 +1,16 @@
 /** The plugins RemovePodsViolatingNodeTaints, RemovePodsViolatingNodeAffinity and RemoveDuplicates. */
-import type { PodSpec } from "../../../../kube/api/pods.js";
-import { isTolerated, type Taint } from "../../../../kube/api/tolerations.js";
-import { compilePreferredNodeAffinity } from "../../../../policies/framework/node-selector.js";
-import { accepts, type BoundPod, matchesNode, type ReadyNode, toleratesNode } from "./cluster-view.js";
-import { type Evictions, type Evictor, scopeTest } from "./evictor.js";
+import type { PodSpec } from "../../../../kube/api/pods.ts";
+import { isTolerated, type Taint } from "../../../../kube/api/tolerations.ts";
+import { compilePreferredNodeAffinity } from "../../../../policies/framework/node-selector.ts";
+import { accepts, type BoundPod, matchesNode, type ReadyNode, toleratesNode } from "./cluster-view.ts";
+import { type Evictions, type Evictor, scopeTest } from "./evictor.ts";
 import {
   type DuplicatesPlugin,
   type NodeAffinityPlugin,
   type NodeTaintsPlugin,
   type PodScope,
   REQUIRED_AFFINITY,
-} from "./policy.js";
+} from "./policy.ts";
 
 export function* removeUntolerated(
   args: NodeTaintsPlugin,

@@ -1,7 +1,7 @@
 /** A DeschedulerPolicy (descheduler/v1alpha2) with its defaults applied. Field names are those of the file. */
-import type { Micros } from "../../../../base/units/time.js";
-import type { TopologySpreadConstraint } from "../../../../kube/api/affinity.js";
-import type { LabelSelector } from "../../../../kube/api/metadata.js";
+import type { Micros } from "../../../../base/units/time.ts";
+import type { TopologySpreadConstraint } from "../../../../kube/api/affinity.ts";
+import type { LabelSelector } from "../../../../kube/api/metadata.ts";
 
 export interface DeschedulerPolicy {
   readonly profiles: readonly DeschedulerProfile[];

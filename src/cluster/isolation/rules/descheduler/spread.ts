@@ -1,11 +1,11 @@
 /** The plugin RemovePodsViolatingTopologySpreadConstraint. Like upstream, it counts only evictable pods. */
-import type { TopologySpreadConstraint } from "../../../../kube/api/affinity.js";
-import type { LabelSelector } from "../../../../kube/api/metadata.js";
-import type { PodSpec } from "../../../../kube/api/pods.js";
-import { compileLabelSelector, labelOf } from "../../../../kube/api/selectors.js";
-import { type BoundPod, matchesNode, type ReadyNode, toleratesNode } from "./cluster-view.js";
-import { type Evictions, type Evictor, scopeTest } from "./evictor.js";
-import type { SpreadPlugin } from "./policy.js";
+import type { TopologySpreadConstraint } from "../../../../kube/api/affinity.ts";
+import type { LabelSelector } from "../../../../kube/api/metadata.ts";
+import type { PodSpec } from "../../../../kube/api/pods.ts";
+import { compileLabelSelector, labelOf } from "../../../../kube/api/selectors.ts";
+import { type BoundPod, matchesNode, type ReadyNode, toleratesNode } from "./cluster-view.ts";
+import { type Evictions, type Evictor, scopeTest } from "./evictor.ts";
+import type { SpreadPlugin } from "./policy.ts";
 
 interface Constraint extends TopologySpreadConstraint {
   /** The spec of a pod that has the constraint. */

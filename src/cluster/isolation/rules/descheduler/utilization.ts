@@ -3,11 +3,11 @@
  * HighNodeUtilization, which evicts from nearly empty nodes (plugins/nodeutilization). Utilisation is the sum of
  * the pods' requests. Neither plugin controls where the scheduler puts the replacements.
  */
-import type { ExceededThreshold } from "../../../../base/metrics/cause-facts.js";
-import { qosClassOf } from "../../../../kube/api/qos.js";
-import { allocatableOf, type BoundPod, type ReadyNode, toleratesNode } from "./cluster-view.js";
-import { type Evictions, type Evictor, NO_EVICTION_ANNOTATION, scopeTest } from "./evictor.js";
-import type { HighUtilizationPlugin, LowUtilizationPlugin, Thresholds } from "./policy.js";
+import type { ExceededThreshold } from "../../../../base/metrics/cause-facts.ts";
+import { qosClassOf } from "../../../../kube/api/qos.ts";
+import { allocatableOf, type BoundPod, type ReadyNode, toleratesNode } from "./cluster-view.ts";
+import { type Evictions, type Evictor, NO_EVICTION_ANNOTATION, scopeTest } from "./evictor.ts";
+import type { HighUtilizationPlugin, LowUtilizationPlugin, Thresholds } from "./policy.ts";
 
 /** How one plugin wants to move pods. */
 interface Move {
