@@ -4,17 +4,18 @@ import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type ProjectConfig, type TestSpecification } from "vitest/node";
 import { v8FlagsFor } from "./src/app/cli/v8-flags.ts";
-import { compiledModules } from "./test/compiled-modules.ts";
 
-const TESTS = fileURLToPath(new URL("test", import.meta.url));
+/** Vite writes paths with slashes, also on Windows. */
+const ROOT = fileURLToPath(new URL(".", import.meta.url)).replaceAll("\\", "/");
+const TESTS = join(ROOT, "test");
 
-/** Tests that use the built package: the CLI, worker threads and the library. */
-const BUILT = [
-  "test/app/cli/**/*.test.ts",
-  "test/experiments/runner/**/*.test.ts",
-  "test/library/**/*.test.ts",
-  "test/docs/manual.test.ts",
-];
+/**
+ * Node.js loads these modules by itself, and strips their types. Vitest would otherwise turn every use of an imported
+ * name into a property access, which slows down the simulation. The pages have JSX and CSS, which Node.js cannot load.
+ */
+const SOURCE = new RegExp(
+  `^${RegExp.escape(ROOT)}(?!src/report/ui/|src/app/web/)(?:src|tools|bench)/.*\\.ts$`,
+);
 
 /** Tests that mock a module, for example to inject a bug, and therefore need their own copies of the modules. */
 const MOCKING = ["test/raft/injected-bug-commit.test.ts", "test/app/upgraded-build.test.ts"];
@@ -25,9 +26,9 @@ const SLOW_MOCKING = [
 ];
 /** A mock takes effect only if vitest loads every module between the test and the mocked one. */
 const ABOVE_SLOW_MOCKS = [
-  /\/build\/src\/(?:capacity\/|assessment\/)/,
-  /\/build\/src\/raft\//,
-  /\/build\/src\/cluster\/(?:simulate\.js|cluster\.js|load\/)/,
+  /\/src\/(?:capacity\/|assessment\/)/,
+  /\/src\/raft\//,
+  /\/src\/cluster\/(?:simulate\.ts|cluster\.ts|load\/)/,
 ];
 
 /** `npm test` leaves these to `npm run test:slow`. CONTRIBUTING.md says which tests belong here. */
@@ -70,50 +71,48 @@ const COMMON: ProjectConfig = {
   env: { SEATRIAL_CACHE_DIR: devNull },
 };
 
-export default defineConfig(({ mode }) => {
-  // The npm scripts use `--mode compiled`, which is faster. Without it, tests load the source, so that watch mode
-  // works, stack traces name the TypeScript files, and most tests need no build.
-  const compiled = mode === "compiled";
-  const plugins = () => (compiled ? [compiledModules()] : []);
-  const globalSetup = "test/build.ts";
-  // Modules hold no state between tests. Loading them once per worker saves a third of the time.
-  const sharingModules = (test: ProjectConfig) => ({
-    plugins: plugins(),
-    test: { ...COMMON, ...test, isolate: false },
-  });
-  const quick = { name: "quick", include: ["test/**/*.test.ts"], exclude: [...SLOW, ...MOCKING] };
-  // Each project starts its own workers, so the quick tests are divided only if some of them need no build.
-  const quickProjects = compiled
-    ? [{ ...quick, globalSetup }]
-    : [
-        { ...quick, exclude: [...quick.exclude, ...BUILT] },
-        { name: "built", include: BUILT, exclude: SLOW, globalSetup },
-      ];
-  return {
-    test: {
-      // Use every core. On two cores the default would leave one idle.
-      maxWorkers: "100%",
-      sequence: { sequencer: LongestFirst },
-      // Only `--update` writes a snapshot. Otherwise a missing one would be written, and its test would pass.
-      update: "none",
-      resolveSnapshotPath: (path, extension) =>
-        join(TESTS, "answers/wording", relative(TESTS, path) + extension),
-      projects: [
-        ...quickProjects.map(sharingModules),
-        { test: { ...COMMON, name: "mocking", include: MOCKING } },
-        sharingModules({ name: "answers", include: ["test/answers/*.answers.ts"], globalSetup }),
-        sharingModules({ name: "slow", include: SLOW, exclude: SLOW_MOCKING, globalSetup }),
-        {
-          plugins: plugins(),
-          test: {
-            ...COMMON,
-            name: "slow-mocking",
-            include: SLOW_MOCKING,
-            globalSetup,
-            server: { deps: { inline: ABOVE_SLOW_MOCKS } },
-          },
+/** Modules hold no state between tests. Loading them once per worker saves a third of the time. */
+const SHARING_MODULES: ProjectConfig = {
+  ...COMMON,
+  globalSetup: "test/build.ts",
+  isolate: false,
+  server: { deps: { external: [SOURCE] } },
+};
+
+export default defineConfig({
+  test: {
+    // Use every core. On two cores the default would leave one idle.
+    maxWorkers: "100%",
+    sequence: { sequencer: LongestFirst },
+    // A shared server remembers that a module is external, also for the projects that must mock its imports.
+    sharedViteServer: false,
+    // Watch mode does not know which tests import a module that Node.js has loaded.
+    forceRerunTriggers: [`${ROOT}{src,tools}/**`],
+    // Only `--update` writes a snapshot. Otherwise a missing one would be written, and its test would pass.
+    update: "none",
+    resolveSnapshotPath: (path, extension) =>
+      join(TESTS, "answers/wording", relative(TESTS, path) + extension),
+    projects: [
+      {
+        test: {
+          ...SHARING_MODULES,
+          name: "quick",
+          include: ["test/**/*.test.ts"],
+          exclude: [...SLOW, ...MOCKING],
         },
-      ],
-    },
-  };
+      },
+      { test: { ...COMMON, name: "mocking", include: MOCKING } },
+      { test: { ...SHARING_MODULES, name: "answers", include: ["test/answers/*.answers.ts"] } },
+      { test: { ...SHARING_MODULES, name: "slow", include: SLOW, exclude: SLOW_MOCKING } },
+      {
+        test: {
+          ...SHARING_MODULES,
+          name: "slow-mocking",
+          include: SLOW_MOCKING,
+          isolate: true,
+          server: { deps: { external: [SOURCE], inline: ABOVE_SLOW_MOCKS } },
+        },
+      },
+    ],
+  },
 });

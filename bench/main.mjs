@@ -52,7 +52,7 @@ if (values.rounds !== undefined && !(Number.isInteger(Number(values.rounds)) && 
 }
 for (const name of wanted.length > 0 ? wanted : ALL) {
   console.log(`\n# ${name}`);
-  await import(`../build/bench/${name}.js`);
+  await import(`./${name}.ts`);
 }
 if (values.json !== undefined) {
   const { measurements } = await import("../bench/report.ts");

@@ -4,6 +4,7 @@
  *
  *   npm run bench -- where
  */
+
 import { Session } from "node:inspector/promises";
 import { fileURLToPath } from "node:url";
 import { packageFile } from "../src/base/package-files.ts";
@@ -67,6 +68,6 @@ for (const run of RUNS) {
 
 /** Returns the folder below src, such as `policies/fast` or `cluster/scheduler`. */
 function partOf(url: string): string {
-  const [, path] = url.split("/build/src/");
+  const [, path] = url.split(packageFile("src/").href);
   return path === undefined ? "node" : path.split("/").slice(0, -1).join("/");
 }

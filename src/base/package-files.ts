@@ -1,4 +1,4 @@
-/** Locates files that ship with the package. The caller may run from a bundle, from compiled modules or from source. */
+/** Locates files that ship with the package. The caller may run from a bundle or from the source. */
 import { existsSync } from "node:fs";
 import { assert } from "./assert.ts";
 

@@ -14,26 +14,26 @@ describe("the imports of src", () => {
 describe("the cycle check", () => {
   const cyclesWith = (lastImport: string): string[] =>
     valueCycles([
-      parse("a.ts", 'import { b } from "./x/b.js";'),
-      parse("x/b.ts", 'export { c } from "./c.js";'),
+      parse("a.ts", 'import { b } from "./x/b.ts";'),
+      parse("x/b.ts", 'export { c } from "./c.ts";'),
       parse("x/c.ts", lastImport),
     ]);
 
   it.each([
-    'import { a } from "../a.js";',
-    'import {\n  type A,\n  a,\n} from "../a.js";',
+    'import { a } from "../a.ts";',
+    'import {\n  type A,\n  a,\n} from "../a.ts";',
     // With verbatimModuleSyntax, this form still loads the module.
-    'import { type A } from "../a.js";',
-    'import type { A } from "../a.js";\nimport { a } from "../a.js";',
-    'import "../a.js";',
+    'import { type A } from "../a.ts";',
+    'import type { A } from "../a.ts";\nimport { a } from "../a.ts";',
+    'import "../a.ts";',
   ])("finds a cycle that is closed by %j", (text) => {
     expect(cyclesWith(text)).toEqual(["a.ts -> x/b.ts -> x/c.ts -> a.ts"]);
   });
 
   it.each([
-    'import type { A } from "../a.js";',
-    'export type {\n  A,\n} from "../a.js";',
-    'const { a } = await import("../a.js");',
+    'import type { A } from "../a.ts";',
+    'export type {\n  A,\n} from "../a.ts";',
+    'const { a } = await import("../a.ts");',
   ])("ignores %j", (text) => {
     expect(cyclesWith(text)).toEqual([]);
   });

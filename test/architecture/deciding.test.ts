@@ -51,11 +51,11 @@ it("every guarded name is one that the assessment exports", () => {
 });
 
 it.each([
-  ['import { fails, judge } from "../assessment/judgement/judge.js";', 1],
-  ['import {\n  judge as decide,\n} from "../assessment/judgement/judge.js";', 1],
-  ['const { judge } = await import("../assessment/judgement/judge.js");', 1],
-  ['import { judgePolicy } from "../assessment/judgement/judge-scenario.js";', 0],
-  ['import { judge } from "./judge.js";', 0],
+  ['import { fails, judge } from "../assessment/judgement/judge.ts";', 1],
+  ['import {\n  judge as decide,\n} from "../assessment/judgement/judge.ts";', 1],
+  ['const { judge } = await import("../assessment/judgement/judge.ts");', 1],
+  ['import { judgePolicy } from "../assessment/judgement/judge-scenario.ts";', 0],
+  ['import { judge } from "./judge.ts";', 0],
 ])("the search for imports in %j finds %d", (code, count) => {
   expect(importsOf(parse("capacity/x.ts", code), "assessment/", ["judge"])).toHaveLength(count);
 });

@@ -411,39 +411,39 @@ describe("the checks themselves", () => {
   it("find every form of import and ignore comments", () => {
     const sample = parse(
       "x/y.ts",
-      'import a from "yaml";\nimport "../side.js";\nexport { b } from "../z.js";\n// Date.now\nDate.now();',
+      'import a from "yaml";\nimport "../side.ts";\nexport { b } from "../z.ts";\n// Date.now\nDate.now();',
     );
-    expect(sample.imports).toEqual(["yaml", "../side.js", "../z.js"]);
+    expect(sample.imports).toEqual(["yaml", "../side.ts", "../z.ts"]);
     expect(sample.code.match(/Date\.now/g)).toHaveLength(1);
   });
 
   it("reject every import of a later folder of the analyses, even of a type", () => {
     for (const [index, folder] of ANALYSES.entries()) {
       for (const later of ANALYSES.slice(index + 1)) {
-        const file = parse(`${folder}/x.ts`, `import type { Y } from "../${later}/y.js";`);
+        const file = parse(`${folder}/x.ts`, `import type { Y } from "../${later}/y.ts";`);
         expect(forbiddenImports(file), `${folder} imports ${later}`).toHaveLength(1);
       }
     }
   });
 
   it("give a migration the rules of the layer that reads its format", () => {
-    expect(forbiddenImports(parse("check/x.ts", 'import "../migration/scenario.js";'))).toEqual([]);
-    expect(forbiddenImports(parse("scenario/x.ts", 'import "../migration/baseline.js";'))).toHaveLength(1);
-    expect(forbiddenImports(parse("migration/scenario.ts", 'import "../check/x.js";'))).toHaveLength(1);
+    expect(forbiddenImports(parse("check/x.ts", 'import "../migration/scenario.ts";'))).toEqual([]);
+    expect(forbiddenImports(parse("scenario/x.ts", 'import "../migration/baseline.ts";'))).toHaveLength(1);
+    expect(forbiddenImports(parse("migration/scenario.ts", 'import "../check/x.ts";'))).toHaveLength(1);
   });
 
   it("reject an import of report by check, and one of app by report", () => {
-    expect(forbiddenImports(parse("check/x.ts", 'import "../report/causes.js";'))).toHaveLength(1);
-    expect(forbiddenImports(parse("report/x.ts", 'import "../app/experiments/open.js";'))).toHaveLength(1);
+    expect(forbiddenImports(parse("check/x.ts", 'import "../report/causes.ts";'))).toHaveLength(1);
+    expect(forbiddenImports(parse("report/x.ts", 'import "../app/experiments/open.ts";'))).toHaveLength(1);
   });
 
   it.each([
-    ["report/phrases/x.ts", 'import { y } from "../causes.js";', 1],
-    ["report/phrases/x.ts", 'import { y } from "../../check/y.js";', 1],
-    ["report/phrases/x.ts", 'import { y } from "../../assessment/judgement/y.js";', 1],
-    ["report/phrases/x.ts", 'import type { Y } from "../../assessment/judgement/y.js";', 0],
-    ["remedies/x.ts", 'import { y } from "../report/phrases/y.js";', 1],
-    ["outages/x.ts", 'import { y } from "../report/phrases/y.js";', 1],
+    ["report/phrases/x.ts", 'import { y } from "../causes.ts";', 1],
+    ["report/phrases/x.ts", 'import { y } from "../../check/y.ts";', 1],
+    ["report/phrases/x.ts", 'import { y } from "../../assessment/judgement/y.ts";', 1],
+    ["report/phrases/x.ts", 'import type { Y } from "../../assessment/judgement/y.ts";', 0],
+    ["remedies/x.ts", 'import { y } from "../report/phrases/y.ts";', 1],
+    ["outages/x.ts", 'import { y } from "../report/phrases/y.ts";', 1],
   ])("keep the phrases apart from their importers: %s with `%s`", (path, code, count) => {
     expect(forbiddenImports(parse(path, code))).toHaveLength(count);
   });
@@ -459,9 +459,9 @@ describe("the checks themselves", () => {
   });
 
   it("reject a pure rule that imports its own component, and a parent that imports a higher sub-folder", () => {
-    expect(forbiddenImports(parse("cluster/load/rules/x.ts", 'import "../load.js";'))).toHaveLength(1);
-    expect(forbiddenImports(parse("etcd/x.ts", 'import "./standalone/model.js";'))).toHaveLength(1);
-    expect(forbiddenImports(parse("cluster/load/x.ts", 'import "./rules/queue.js";'))).toEqual([]);
+    expect(forbiddenImports(parse("cluster/load/rules/x.ts", 'import "../load.ts";'))).toHaveLength(1);
+    expect(forbiddenImports(parse("etcd/x.ts", 'import "./standalone/model.ts";'))).toHaveLength(1);
+    expect(forbiddenImports(parse("cluster/load/x.ts", 'import "./rules/queue.ts";'))).toEqual([]);
   });
 });
 

@@ -16,7 +16,6 @@ export interface SourceFile {
 }
 
 export const SOURCES: readonly SourceFile[] = listSources(src);
-const COMPONENT_FILES = new Set(SOURCES.map(({ path }) => path).filter((path) => path.endsWith(".tsx")));
 
 function listSources(folder: string): SourceFile[] {
   return readdirSync(folder, { withFileTypes: true })
@@ -46,12 +45,7 @@ export function parse(path: string, text: string): SourceFile {
 export function localImports(file: SourceFile): string[] {
   return file.imports
     .filter((name) => name.startsWith(".") && !name.endsWith(".css"))
-    .map((name) =>
-      normalize(join(dirname(file.path), name))
-        .replaceAll("\\", "/")
-        .replace(/\.js$/, ".ts"),
-    )
-    .map((path) => (COMPONENT_FILES.has(`${path}x`) ? `${path}x` : path));
+    .map((name) => normalize(join(dirname(file.path), name)).replaceAll("\\", "/"));
 }
 
 /** Those of {@link localImports} that are loaded together with the file, which excludes types and `import()`. */

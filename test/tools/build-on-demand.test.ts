@@ -66,13 +66,11 @@ describe("a build on demand", () => {
     expect(await builds()).toBe(true);
   });
 
-  it("precedes every npm script that runs a built file", () => {
-    // `npm start` also runs in an installed package, which has no build tools.
-    const { start: _, ...scripts }: Record<string, string> = JSON.parse(
-      readFileSync("package.json", "utf8"),
-    ).scripts;
-    for (const script of Object.values(scripts).filter((text) => / (build|dist)\//.test(text)))
-      expect(script).toMatch(/^node tools\/build\/ensure\.mjs /);
+  it("precedes every npm script that runs a comparison, whose worker threads need it", () => {
+    const scripts: Record<string, string> = JSON.parse(readFileSync("package.json", "utf8")).scripts;
+    const comparisons = Object.values(scripts).filter((text) => text.includes(" tools/validation/"));
+    expect(comparisons).not.toEqual([]);
+    for (const script of comparisons) expect(script).toMatch(/^node tools\/build\/ensure\.mjs /);
   });
 });
 

@@ -19,13 +19,13 @@ const SHIMS = [
   [/^node:path$/, "path.ts"],
   [/^node:zlib$/, "zlib.ts"],
   [/^node:(?:crypto|os|url|util|v8)$/, "node.ts"],
-  [/\/(?:package-files|base\/version)\.js$/, "package.ts"],
-  [/\/policies\/load\.js$/, "policies.ts"],
-  [/\/policy-plans\.js$/, "policy-plans.ts"],
-  [/\/pool\.js$/, "pool.ts"],
-  [/\/checkout\.js$/, "checkout.ts"],
-  [/\/lazy-dependencies\.js$/, "lazy-dependencies.ts"],
-  [/\/xlsx-thread\.js$/, "xlsx-thread.ts"],
+  [/\/(?:package-files|base\/version)\.ts$/, "package.ts"],
+  [/\/policies\/load\.ts$/, "policies.ts"],
+  [/\/policy-plans\.ts$/, "policy-plans.ts"],
+  [/\/pool\.ts$/, "pool.ts"],
+  [/\/checkout\.ts$/, "checkout.ts"],
+  [/\/lazy-dependencies\.ts$/, "lazy-dependencies.ts"],
+  [/\/xlsx-thread\.ts$/, "xlsx-thread.ts"],
 ];
 
 /** Modules that write results are in the bundle too. They may import any function of node:fs, but never call it there. */
@@ -42,13 +42,13 @@ const withShims = {
     for (const [filter, file] of SHIMS) onResolve({ filter }, () => ({ path: join(shims, file) }));
     // esbuild adds "use strict" only to files that it has resolved itself. If a shim could be reached in both ways, the
     // faster import would decide, and two builds of the same source would differ.
-    onResolve({ filter: /^\.(?:\/shims)?\/[\w-]+\.[jt]s$/ }, ({ path, resolveDir }) => {
-      const file = join(resolveDir, path.replace(/\.js$/, ".ts"));
+    onResolve({ filter: /^\.(?:\/shims)?\/[\w-]+\.ts$/ }, ({ path, resolveDir }) => {
+      const file = join(resolveDir, path);
       return dirname(file) === shims ? { path: file } : undefined;
     });
     // Two modules are called files.ts, so this one is identified by its whole path.
-    onResolve({ filter: /\/files\.js$/ }, ({ path, resolveDir }) =>
-      join(resolveDir, path) === join(root, "src/experiments/input/files.js")
+    onResolve({ filter: /\/files\.ts$/ }, ({ path, resolveDir }) =>
+      join(resolveDir, path) === join(root, "src/experiments/input/files.ts")
         ? { path: join(shims, "user-files.ts") }
         : undefined,
     );

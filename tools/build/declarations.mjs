@@ -6,13 +6,17 @@ import { fileURLToPath } from "node:url";
 import { STAGING } from "./staging.mjs";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
-const RELATIVE_IMPORT = /(?:from |import\()"(\.[^"]+)\.js"/g;
+const RELATIVE_IMPORT = /(?:from |import\()"(\.[^"]+)\.ts"/g;
 
 const modules = new Set(["index"]);
 for (const module of modules) {
-  const text = readFileSync(join(root, "build/src", `${module}.d.ts`), "utf8");
+  const text = readFileSync(join(root, "build/types/src", `${module}.d.ts`), "utf8");
   for (const [, path] of text.matchAll(RELATIVE_IMPORT)) modules.add(join(dirname(module), path));
   const target = join(STAGING, `${module}.d.ts`);
   mkdirSync(dirname(target), { recursive: true });
-  writeFileSync(target, text);
+  // A published declaration refers to others as JavaScript does, so that any project can use it.
+  writeFileSync(
+    target,
+    text.replace(RELATIVE_IMPORT, (found) => found.replace(/ts"$/, 'js"')),
+  );
 }

@@ -1,6 +1,6 @@
 /**
  * `ensure.mjs [--light] [--force]` builds the package unless the build is current. A light build has the command, the
- * library and the web page. A complete build adds the modules in `build`, the types and the page's opening result.
+ * library and the web page. A complete build adds the types and the page's opening result.
  */
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
@@ -15,7 +15,7 @@ const steps = values.light
 
 const isBuilt = await buildOnDemand(root, values, () => {
   // Standard output belongs to the script that needs the build, which may print JSON.
-  console.error(values.light ? "Building the command" : "Building the command, the tools and the types");
+  console.error(values.light ? "Building the command" : "Building the command and its types");
   const options = { cwd: root, stdio: ["ignore", process.stderr, process.stderr] };
   return steps.every((args) => spawnSync(process.execPath, args, options).status === 0);
 });

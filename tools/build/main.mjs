@@ -1,6 +1,6 @@
 /**
  * Writes `dist`, the published part of the package. Without `--light`, it needs the declarations that `tsc` writes to
- * `build`. ensure.mjs lets only one build run at a time.
+ * `build/types`. ensure.mjs lets only one build run at a time.
  */
 import { mkdirSync, renameSync, rmSync } from "node:fs";
 import { fileURLToPath } from "node:url";

@@ -1,6 +1,6 @@
 /**
- * Decides whether a build is needed, and which kind. Several scripts may ask at once. The compiler rewrites the modules
- * in `build` in place, so one script builds while the others wait for its lock.
+ * Decides whether a build is needed, and which kind. Several scripts may ask at once. They share the folder
+ * `build`, so one script builds while the others wait for its lock.
  */
 import {
   existsSync,
@@ -17,7 +17,7 @@ import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 
 /** The shipped scenarios are embedded in the web page. */
-const SOURCE_FOLDERS = ["src", "tools", "bench", "scenarios"];
+const SOURCE_FOLDERS = ["src", "tools/build", "scenarios"];
 const SOURCE_FILES = ["package.json", "package-lock.json", "tsconfig.json", "tsconfig.build.json"];
 const POLL_MS = 200;
 /** No build takes this long, so another process has reused the ID in such a lock. */

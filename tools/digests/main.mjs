@@ -5,17 +5,17 @@ import { fileURLToPath } from "node:url";
 import { digestRows, shippedScenarios, shippedStudies, studyDigestRows } from "./cases.mjs";
 
 const MODULES = [
-  "scenario/compile/compile.js",
-  "scenario/etcd-study/etcd-study.js",
-  "kube/read/files.js",
-  "cluster/simulate.js",
-  "etcd/standalone/run.js",
-  "base/failures/released-kinds.js",
-  "etcd/standalone/released-kinds.js",
+  "scenario/compile/compile.ts",
+  "scenario/etcd-study/etcd-study.ts",
+  "kube/read/files.ts",
+  "cluster/simulate.ts",
+  "etcd/standalone/run.ts",
+  "base/failures/released-kinds.ts",
+  "etcd/standalone/released-kinds.ts",
 ];
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
-const parts = await Promise.all(MODULES.map((file) => import(`../../build/src/${file}`)));
+const parts = await Promise.all(MODULES.map((file) => import(`../../src/${file}`)));
 const library = Object.assign({}, ...parts);
 const rows = [
   ...shippedScenarios(root).flatMap((scenario) => digestRows(library, root, scenario)),

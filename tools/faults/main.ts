@@ -16,7 +16,7 @@ import { Suite } from "./suite.ts";
 import { wordingIn } from "./wording.ts";
 import { changedSince, filesOf, isCommit } from "./working-tree.ts";
 
-const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
+const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 
 const program = new Command("npm run faults --")
   .description(
@@ -108,9 +108,8 @@ function buildCopy(): void {
   symlinkSync(join(ROOT, "node_modules"), "node_modules", "junction");
   for (const [path, own] of Map.groupBy(faults, ({ path }) => path))
     writeFileSync(path, withSwitches(readFileSync(path, "utf8"), own));
-  // A fault need not be well typed.
-  execFileSync("node_modules/.bin/tsc", ["-p", "tsconfig.build.json", "--noCheck"], { stdio: "inherit" });
-  execFileSync(process.execPath, ["tools/build/main.mjs"], { stdio: "inherit" });
+  // A fault need not be well typed, so the build leaves out the types.
+  execFileSync(process.execPath, ["tools/build/main.mjs", "--light"], { stdio: "inherit" });
   // Without this mark, the tests would build again (tools/build/on-demand.mjs).
   writeFileSync("build/finished", "");
 }

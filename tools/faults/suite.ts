@@ -17,9 +17,9 @@ export class Suite {
 
   /** `filters` select test files, as on Vitest's command line. */
   static async open(filters: readonly string[]): Promise<Suite> {
-    const { options } = parseCLI("vitest run --mode compiled");
+    const { options } = parseCLI("vitest run");
     const vitest = await createVitest("test", { ...options, watch: false, cache: false, reporters: [{}] });
-    const NODE_OPTIONS = `--import=${pathToFileURL("build/tools/faults/switches.js")}`;
+    const NODE_OPTIONS = `--import=${pathToFileURL("tools/faults/switches.ts")}`;
     for (const { config } of vitest.projects) {
       config.maxWorkers = 1;
       config.setupFiles.push(resolve("tools/faults/before-each-file.ts"));

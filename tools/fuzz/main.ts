@@ -6,10 +6,9 @@
  * The exit code is 0 on success, 2 for invalid arguments and 3 if a worker failed. It is 1 if a violation was
  * found, or if some fault or transition never occurred in 5,000 or more runs.
  */
-import { mkdirSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { dirname } from "node:path";
-import { fileURLToPath } from "node:url";
 import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
 import { EXIT } from "../../src/app/cli/exit.ts";
 import { interruptible } from "../../src/app/cli/interrupt.ts";
@@ -198,7 +197,6 @@ function wholeNumber(text: string): number {
   return value;
 }
 
-const script = process.argv[1];
-if (script !== undefined && realpathSync(script) === fileURLToPath(import.meta.url)) {
+if (import.meta.main) {
   process.exitCode = await main(process.argv.slice(2));
 }

@@ -9,16 +9,7 @@ const LAW_SEEDS = 150;
 const script = (name, ...args) => ({ args: ["run", "--silent", name, "--", ...args] });
 const tests = (env, ...files) => ({
   env,
-  args: [
-    "exec",
-    "--no",
-    "--",
-    "vitest",
-    "run",
-    "--mode",
-    "compiled",
-    ...files.map((file) => `test/${file}.test.ts`),
-  ],
+  args: ["exec", "--no", "--", "vitest", "run", ...files.map((file) => `test/${file}.test.ts`)],
 });
 
 /** Returns the arguments of npm and the variables for each step. `seed` selects the inputs that are new in each run. */

@@ -19,7 +19,7 @@ const PICTURES = {
 };
 
 export async function gallery(page) {
-  const { GALLERY } = await import(pathToFileURL(join(ROOT, "build/tools/gallery/list.js")).href);
+  const { GALLERY } = await import(pathToFileURL(join(ROOT, "tools/gallery/list.ts")).href);
   for (const [name, { fold, card, width = WIDTH }] of Object.entries(PICTURES)) {
     await page.setViewportSize({ ...page.viewportSize(), width });
     const words = GALLERY[name].command.split(" ");

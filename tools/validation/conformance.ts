@@ -12,7 +12,6 @@
  */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { EXIT } from "../../src/app/cli/exit.ts";
 import { counted, tableLines } from "../../src/base/text-table.ts";
 import { AUTOSCALERS, autoscalingReplayOf } from "./autoscaling/replay.ts";
@@ -233,4 +232,4 @@ function main(args: readonly string[]): number {
   return conformance(paths, print, reportError, referenceScan, args.includes(KNOWN_MISSES_FLAG));
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) process.exitCode = main(process.argv.slice(2));
+if (import.meta.main) process.exitCode = main(process.argv.slice(2));

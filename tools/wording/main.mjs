@@ -11,5 +11,5 @@ const filesWithSnapshots = readdirSync("test/answers/wording", { recursive: true
   .map((path) => `test/${path.replaceAll("\\", "/").replace(/\.snap$/, "")}`);
 const given = process.argv.slice(2);
 const filters = given.length > 0 ? given : [...filesWithSnapshots, ".answers.ts", "test/docs/"];
-const vitest = ["node_modules/vitest/vitest.mjs", "run", "--mode", "compiled", ...filters, "--update"];
+const vitest = ["node_modules/vitest/vitest.mjs", "run", ...filters, "--update"];
 process.exitCode = spawnSync(process.execPath, vitest, { stdio: "inherit" }).status ?? 1;

@@ -315,7 +315,7 @@ function runWorker(lane: number, first: Batch): void {
   batch.guard(startJob);
 }
 
-/** Worker threads cannot load TypeScript, so they use the build even when the tests run from source. */
+/** Worker threads use the build even when the tests run from the source, because it starts faster. */
 function newWorker(heapMiB: number | undefined, taskToPreload?: string): Worker {
   return new Worker(builtFile("workers/worker.js"), {
     workerData: taskToPreload,

@@ -6,13 +6,13 @@ import { promisify } from "node:util";
 import { describe, expect, it } from "vitest";
 import { ROOT } from "./harness.ts";
 
-const moduleUrl = (path: string): string => JSON.stringify(pathToFileURL(join(ROOT, "build/src", path)).href);
+const moduleUrl = (path: string): string => JSON.stringify(pathToFileURL(join(ROOT, "src", path)).href);
 
 async function interruptedAt(moment: string, signal: string): Promise<unknown> {
   const script = `
     import { stat } from "node:fs/promises";
-    import { runJobs } from ${moduleUrl("experiments/runner/pool.js")};
-    import { interruptible } from ${moduleUrl("app/cli/interrupt.js")};
+    import { runJobs } from ${moduleUrl("experiments/runner/pool.ts")};
+    import { interruptible } from ${moduleUrl("app/cli/interrupt.ts")};
     const at = (moment) => moment === "${moment}" && process.kill(process.pid, "${signal}");
     const started = [];
     const runJob = async (_, job, { blocking }) => {

@@ -6,7 +6,7 @@ import { checkRecording, missesOf } from "../../../tools/validation/routing/comp
 import { readRecording } from "../../../tools/validation/routing/recording.ts";
 import { Workspace } from "../../app/cli/harness.ts";
 
-const MAIN = "build/tools/validation/routing/main.js";
+const MAIN = "tools/validation/routing/main.ts";
 const FOLDER = "tools/recordings/routed-wan";
 const TEXT = readFileSync(`${FOLDER}/bgp-180-bfd-300x3-silent-frr.json`, "utf8");
 

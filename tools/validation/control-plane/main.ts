@@ -7,9 +7,8 @@
  * compared.
  */
 
-import { readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { listLines } from "../../../src/base/text-table.ts";
 import { parseDuration } from "../../../src/base/units/time.ts";
 import { checkKnownMisses, KNOWN_MISSES_FLAG, KNOWN_MISSES_HELP, type Misses } from "../known-misses.ts";
@@ -253,7 +252,6 @@ function print(text: string): void {
   process.stdout.write(`${text}\n`);
 }
 
-const script = process.argv[1];
-if (script !== undefined && realpathSync(script) === fileURLToPath(import.meta.url)) {
+if (import.meta.main) {
   process.exitCode = main(process.argv.slice(2));
 }

@@ -6,8 +6,6 @@
  * Exit codes: 0 everything is within tolerance, 1 a check failed, 2 invalid arguments.
  */
 
-import { realpathSync } from "node:fs";
-import { fileURLToPath } from "node:url";
 import { EXIT } from "../../../src/app/cli/exit.ts";
 import { listLines } from "../../../src/base/text-table.ts";
 import { MILLISECOND } from "../../../src/base/units/time.ts";
@@ -132,7 +130,6 @@ function print(text: string): void {
   process.stdout.write(`${text}\n`);
 }
 
-const script = process.argv[1];
-if (script !== undefined && realpathSync(script) === fileURLToPath(import.meta.url)) {
+if (import.meta.main) {
   process.exitCode = main(process.argv.slice(2));
 }

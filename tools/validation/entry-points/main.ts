@@ -7,9 +7,8 @@
  * files.
  */
 
-import { readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { EXIT } from "../../../src/app/cli/exit.ts";
 import { namePattern } from "../../../src/base/name-pattern.ts";
@@ -191,7 +190,6 @@ function print(text: string): void {
   process.stdout.write(`${text}\n`);
 }
 
-const script = process.argv[1];
-if (script !== undefined && realpathSync(script) === fileURLToPath(import.meta.url)) {
+if (import.meta.main) {
   process.exitCode = main(process.argv.slice(2));
 }

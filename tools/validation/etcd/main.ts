@@ -7,10 +7,9 @@
  * invalid file or argument.
  */
 
-import { readdirSync, readFileSync, realpathSync, statSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { basename, join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import picomatch from "picomatch";
 import { EXIT } from "../../../src/app/cli/exit.ts";
@@ -326,7 +325,6 @@ function isFileError(error: unknown): error is Error {
   return error instanceof Error && "code" in error && "syscall" in error;
 }
 
-const script = process.argv[1];
-if (script !== undefined && realpathSync(script) === fileURLToPath(import.meta.url)) {
+if (import.meta.main) {
   process.exitCode = await main(process.argv.slice(2));
 }

@@ -4,9 +4,8 @@
  *
  * Exit codes: 0 everything matches, 1 a run differs, 2 invalid arguments or files.
  */
-import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { EXIT } from "../../../src/app/cli/exit.ts";
 import { listLines } from "../../../src/base/text-table.ts";
@@ -161,7 +160,6 @@ function print(text: string): void {
   process.stdout.write(`${text}\n`);
 }
 
-const script = process.argv[1];
-if (script !== undefined && realpathSync(script) === fileURLToPath(import.meta.url)) {
+if (import.meta.main) {
   process.exitCode = main(process.argv.slice(2));
 }
