@@ -37,6 +37,8 @@ export interface ProblemFacts {
   readonly inEditor?: string;
   /** True if the problem is that a required field is absent. */
   readonly isMissing?: true;
+  /** Set on the error about a byte that could not be decoded. */
+  readonly isUndecoded?: true;
   /** Set on a warning that is a doubt about only a part of the scenario. */
   readonly doubt?: DoubtedPart;
   /** `Problems` sets it on the kinds of warning that turn every PASS into a WARN. */

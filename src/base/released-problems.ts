@@ -12,6 +12,7 @@ const INTERNAL_KEYS: ReadonlySet<string> = new Set<keyof Problem>([
   "warning",
   "doubt",
   "isMissing",
+  "isUndecoded",
   "isUnmodelled",
   "isMiss",
   "passesStrict",

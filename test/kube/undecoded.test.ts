@@ -1,6 +1,8 @@
 /** A file that is input is refused at its first invalid byte. Other files may have any encoding. */
 import { describe, expect, it } from "vitest";
 import type { Omission } from "../../src/base/problem.ts";
+import type { FileSource } from "../../src/kube/read/file-source.ts";
+import { readDocuments } from "../../src/kube/read/json-documents.ts";
 import { readJsonStream } from "../../src/kube/read/json-stream.ts";
 import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
 import { NO_FILES, withTexts } from "../../src/kube/read/texts.ts";
@@ -47,5 +49,26 @@ describe("a byte that is not UTF-8", () => {
     const gaps: Omission[] = [];
     for (const name of ["api.yaml", "names.json", "shop.yaml"]) readPlainFile(`repo/${name}`, from, gaps);
     expect(gaps).toMatchObject([{ subject: "repo/shop.yaml", line: 1 }]);
+  });
+});
+
+describe.each([
+  ["read whole", undefined],
+  ["streamed", 1],
+])("a U+FFFD in a pod's status, %s,", (_, streamedLengthMin) => {
+  const pod = JSON.stringify({ apiVersion: "v1", kind: "Pod", status: { message: "\uFFFD failed" } });
+  const errorLines = (text: string): unknown[] => {
+    const from: FileSource = { ...NO_FILES, readChunks: () => [new TextEncoder().encode(text)] };
+    const problems = new Problems();
+    expect([...readDocuments("cluster.json", from, problems, streamedLengthMin)]).toHaveLength(1);
+    return problems.errors().map(({ line }) => line);
+  };
+
+  it("is accepted in a file of seatrial snapshot", () => {
+    expect(errorLines(`{"apiVersion":"v1","kind":"List","items":[\n${pod}\n]}\n`)).toEqual([]);
+  });
+
+  it("is refused in another file", () => {
+    expect(errorLines(`{ "apiVersion": "v1", "kind": "List", "items": [\n${pod}\n]}\n`)).toEqual([2]);
   });
 });

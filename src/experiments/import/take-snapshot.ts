@@ -6,6 +6,7 @@
 import { closeSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { reducedCustomResource } from "../../kube/read/reduce/reduce.ts";
 import { type ApiResource, modelledResources } from "../../kube/read/resources.ts";
+import { SNAPSHOT_START } from "../../kube/read/saved-snapshot.ts";
 import { BadInput } from "../input/bad-input.ts";
 import { refuseToOverwrite } from "../input/files.ts";
 import { openPartial, partialPath } from "../results/write-together.ts";
@@ -44,10 +45,10 @@ export async function takeSnapshot(kubectl: Kubectl, options: SnapshotOptions): 
   try {
     const write = (text: string): void => writing(out, () => writeFileSync(file, text));
     let separator = "";
-    write('{"apiVersion":"v1","kind":"List","items":[');
+    write(SNAPSHOT_START);
     const taken = await readResources(kubectl, served, options, (item) => {
-      write(`${separator}\n${JSON.stringify(item)}`);
-      separator = ",";
+      write(`${separator}${JSON.stringify(item)}`);
+      separator = ",\n";
     })
       .then((result) => {
         write("\n]}\n");

@@ -9,6 +9,7 @@ import type { FileSource } from "./files.ts";
 import { readJsonStream } from "./json-stream.ts";
 import { Problems } from "./problems.ts";
 import { withReleaseNamespaces } from "./release-namespace.ts";
+import { isSavedSnapshot } from "./saved-snapshot.ts";
 import { isUndecodedError } from "./undecoded.ts";
 import type { YamlDocument } from "./yaml-document.ts";
 import { readManifestYaml } from "./yaml-reader.ts";
@@ -54,6 +55,7 @@ export function* readDocuments(
   const start = isComplete ? "" : startOf(head[0]);
   if (JSON_START.test(start)) {
     const documents = readJsonStream(headAndRest(head, pieces), file, problems, {
+      isValidUtf8: isSavedSnapshot(start),
       reread: (offset, length) => {
         const rangeChunks = from.readChunks?.(file, { offset, length });
         return rangeChunks === undefined

@@ -4,7 +4,7 @@
  * concatenated documents such as JSON Lines. The reader keeps only the current object in memory.
  */
 
-import { REPLACEMENT_CHARACTER, undecodedMessage } from "../../base/units/text.ts";
+import { REPLACEMENT_CHARACTER } from "../../base/units/text.ts";
 import { formatPath } from "./field.ts";
 import { findJsonError, JsonLocator } from "./json-locator.ts";
 import {
@@ -21,6 +21,7 @@ import {
   type ScannedValue,
 } from "./json-scanner.ts";
 import type { Problems } from "./problems.ts";
+import { undecodedAt } from "./undecoded.ts";
 import type { ListItemContext, YamlDocument, YamlPath } from "./yaml-document.ts";
 import { lineAndColumn, type Position } from "./yaml-parts.ts";
 
@@ -32,6 +33,8 @@ export interface JsonStreamOptions {
    * discarded. Without it, such errors point to the start of the object.
    */
   readonly reread?: (offset: number, length: number) => string | undefined;
+  /** Set if the file is known to be valid UTF-8, so that a U+FFFD is part of its content. */
+  readonly isValidUtf8?: boolean;
 }
 
 /**
@@ -73,7 +76,7 @@ class JsonStream {
   readonly #wholeLengthMax: number;
   readonly #reread: JsonStreamOptions["reread"];
   #errorCount = 0;
-  #hasUndecoded = false;
+  #reportsUndecoded: boolean;
   /** The most recently read object, whose text is still in memory. */
   #last: { readonly offset: number; readonly text: string; locator: JsonLocator | undefined } | undefined;
 
@@ -83,6 +86,7 @@ class JsonStream {
     this.#problems = problems;
     this.#wholeLengthMax = options.wholeLengthMax ?? WHOLE_LENGTH_MAX;
     this.#reread = options.reread;
+    this.#reportsUndecoded = options.isValidUtf8 !== true;
   }
 
   *documents(): Generator<YamlDocument, void, undefined> {
@@ -248,10 +252,10 @@ class JsonStream {
   }
 
   #reportFirstUndecoded(scanned: ScannedValue): void {
-    const offset = this.#hasUndecoded ? -1 : scanned.text.indexOf(REPLACEMENT_CHARACTER);
+    const offset = this.#reportsUndecoded ? scanned.text.indexOf(REPLACEMENT_CHARACTER) : -1;
     if (offset < 0) return;
-    this.#hasUndecoded = true;
-    this.#report(positionIn(scanned, scanned.text, offset), [], undecodedMessage());
+    this.#reportsUndecoded = false;
+    this.#problems.add(undecodedAt(this.#file, positionIn(scanned, scanned.text, offset)));
   }
 
   #stop(path: YamlPath, expected: string): never {

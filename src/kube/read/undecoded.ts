@@ -1,7 +1,8 @@
 /** Refuses a text at the first character that could not be decoded. */
 import type { Problem } from "../../base/problem.ts";
 import { REPLACEMENT_CHARACTER, undecodedMessage } from "../../base/units/text.ts";
-import { lineAndColumn } from "./yaml-parts.ts";
+import { isSavedSnapshot } from "./saved-snapshot.ts";
+import { lineAndColumn, type Position } from "./yaml-parts.ts";
 
 /** Returns undefined if the whole text was decoded. */
 export function undecodedError(
@@ -10,10 +11,14 @@ export function undecodedError(
   message = undecodedMessage(),
 ): Problem | undefined {
   const offset = text.indexOf(REPLACEMENT_CHARACTER);
-  if (offset < 0) return undefined;
-  return { file, ...lineAndColumn(text, offset), path: "", message, severity: "error" };
+  if (offset < 0 || isSavedSnapshot(text)) return undefined;
+  return undecodedAt(file, lineAndColumn(text, offset), message);
 }
 
-export function isUndecodedError({ message }: Problem): boolean {
-  return message === undecodedMessage();
+export function undecodedAt(file: string, { line, column }: Position, message = undecodedMessage()): Problem {
+  return { file, line, column, path: "", message, severity: "error", isUndecoded: true };
+}
+
+export function isUndecodedError({ isUndecoded }: Problem): boolean {
+  return isUndecoded === true;
 }
