@@ -4,7 +4,7 @@
  * Most benchmarks print both absolute values and ratios to a baseline measured in the same run. The ratios
  * are comparable between machines. `--rounds` applies only to the `workers` benchmark, which needs many
  * rounds to resolve a small difference. `--against` names a built checkout of another version, which `check`, `jobs`,
- * `page-fixes` and `studies` measure too. The benchmarks run as compiled modules from `build`.
+ * `page-fixes` and `studies` measure too.
  */
 import { writeFileSync } from "node:fs";
 import { cpus, loadavg } from "node:os";

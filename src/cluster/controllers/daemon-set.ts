@@ -127,7 +127,7 @@ export class DaemonSetController implements Controller {
 
   /** Returns true if the deletion of a failed pod has to wait, and then queues the DaemonSet again. */
   #backsOff(set: DaemonSetRecord, { phase, ordinal: node }: PodRecord): boolean {
-    // Scenarios without disks keep the results of earlier releases.
+    // The back-off would change the digests of scenarios without disks.
     if (this.#core.model.disks === undefined) return false;
     if (phase !== "Failed" || !this.#eligibility(set, node).keep) return false;
     const delayUs = this.#backoff.next(set.id, node, this.#core.sim.now);

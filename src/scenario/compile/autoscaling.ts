@@ -272,7 +272,7 @@ function autoscalerOf(input: NodesInput): NodeAutoscalerModel {
       backoffResetUs: flagUs("nodeGroupBackoffResetTimeout"),
     },
     delayAfterAddUs: durationUs(down.delayAfterAdd),
-    // Scenarios without these fields keep the results of earlier releases.
+    // Following volumes would change the digests of scenarios without these fields.
     ...((input.groups ?? input.avoidFailedZones) !== undefined && { followsVolumes: true }),
     scaleUp: {
       ...SCALE_UP_DEFAULTS,
