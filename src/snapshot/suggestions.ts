@@ -329,7 +329,7 @@ function simplestFirst(found: readonly Found[]): Found[] {
   const kept: typeof ordered = [];
   const alike = new Map<string, number>();
   for (const candidate of ordered) {
-    if (kept.some(({ keys }) => [...keys].every((key) => candidate.keys.has(key)))) continue;
+    if (kept.some(({ keys }) => keys.isSubsetOf(candidate.keys))) continue;
     const kind = candidate.changes.map(kindOf).join();
     const count = alike.get(kind) ?? 0;
     if (count >= SIMILAR_MAX) continue;

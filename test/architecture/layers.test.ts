@@ -288,7 +288,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "app/web/shims/lazy-dependencies.ts",
   ],
   "@exodus/bytes": [],
-  "@exodus/bytes/encoding-browser.js": ["base/units/text.ts"],
+  "@exodus/bytes/encoding-browser.js": ["base/units/encoding-names.ts", "base/units/text.ts"],
   "@exodus/bytes/utf16.js": ["base/units/text.ts"],
   "get-east-asian-width": ["base/text-width.ts"],
   highs: ["capacity/search/solver.ts"],
@@ -319,7 +319,6 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   "node:module": ["kube/read/lazy-dependencies.ts", "app/cli/user-cache.ts", "app/cli/start/load-script.ts"],
   // Bundled into the web page, so they are not dependencies of the package.
   "@noble/hashes/sha2.js": ["app/web/shims/sha256.ts"],
-  "@noble/hashes/utils.js": ["app/web/shims/sha256.ts"],
   "@stdlib/math-base-special-exp": ["app/web/shims/math.ts"],
   "@stdlib/math-base-special-expm1": ["app/web/shims/math.ts"],
   "@stdlib/math-base-special-ln": ["app/web/shims/math.ts"],

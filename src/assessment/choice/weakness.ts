@@ -81,7 +81,7 @@ export function luckOf(contender: Contender, rival: Contender): PolicyWeakness |
 
   const givenLeads = leadsOf(givenHarms, rivalGivenHarms);
   const otherLeads = leadsOf(otherHarms, allRivalHarms);
-  if ([...givenLeads].some((lead) => otherLeads.has(lead))) return undefined;
+  if (!givenLeads.isDisjointFrom(otherLeads)) return undefined;
 
   const worseElsewhere = harmsAbove(otherHarms, givenHarms, LEAD_RESOLUTIONS);
   const harm = worseElsewhere.find((escaped) => givenLeads.has(harmKey(escaped)));

@@ -103,7 +103,7 @@ function gapsOfTooFewNodes(run: OutageRun, measured: MeasuredFailure | undefined
 /** Finds the workloads whose users moved to a cluster with fewer replicas. */
 function gapsOfSmallerClusters(run: OutageRun, facts: SimplificationFacts): CapacityGap[] {
   return Object.values(run.facts.serviceUses ?? {})
-    .flatMap(({ keptFractions = {} }) =>
+    .flatMap(({ keptFractions }) =>
       Object.entries(keptFractions).map(([of, keptFraction]) => ({ of, keptFraction })),
     )
     .filter(({ of }) => isUnlimited(of, facts));

@@ -292,10 +292,11 @@ export interface ServiceUse {
   /** The centres of the clusters that its users entered after the warm-up. A global Service can also use the others. */
   readonly centres: readonly number[];
   readonly isGlobal: boolean;
-  /** The workloads that served its users with fewer replicas than in the manifests of a cluster that they had left. */
-  readonly short: readonly string[];
-  /** The fraction of those replicas that each of them had. */
-  readonly keptFractions?: Readonly<Record<string, number>>;
+  /**
+   * The workloads that served its users with fewer replicas than in the manifests of a cluster that they had left, each with
+   * the fraction of those replicas that it had.
+   */
+  readonly keptFractions: Readonly<Record<string, number>>;
 }
 
 export interface WorkloadPods {

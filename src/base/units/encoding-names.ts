@@ -1,4 +1,5 @@
 /** The names by which a user can choose an encoding. They are the labels of the WHATWG Encoding Standard. */
+import { normalizeEncoding } from "@exodus/bytes/encoding-browser.js";
 
 /** The names of Windows that the standard lacks. */
 const WINDOWS_NAMES: ReadonlyMap<string, string> = new Map([
@@ -12,10 +13,7 @@ export const ENCODING_EXPECTED = "expected an encoding such as gbk, big5, shift_
 
 /** Returns the standard's name of an encoding, or undefined if it has none. */
 export function encodingNamed(label: string): string | undefined {
-  try {
-    return new TextDecoder(WINDOWS_NAMES.get(label.toLowerCase()) ?? label).encoding;
-  } catch (error) {
-    if (!(error instanceof RangeError)) throw error;
-    return undefined;
-  }
+  const name = normalizeEncoding(WINDOWS_NAMES.get(label.toLowerCase()) ?? label);
+  // The standard maps labels such as iso-2022-kr to this encoding, which turns any file into one U+FFFD.
+  return name === null || name === "replacement" ? undefined : name;
 }

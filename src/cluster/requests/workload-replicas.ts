@@ -61,7 +61,7 @@ export function withoutBrokenSurge(
   if (surge === 0) return active;
   const broken = [...active].filter((pod) => store.defectOf(pod) !== undefined && !isOutdated(store, pod));
   const surplus = new Set(broken.slice(-surge));
-  return surplus.size === 0 ? active : new Set([...active].filter((pod) => !surplus.has(pod)));
+  return surplus.size === 0 ? active : active.difference(surplus);
 }
 
 /** Whether the pod's workload has a newer template than the pod. */

@@ -33,8 +33,7 @@ export function followClusterUse({ model, store, sim }: ClusterCore, traffic: Tr
       }
     }
     const isGlobal = model.network.globalServices?.includes(`${namespace}/${name}`) === true;
-    const short = Object.keys(keptFractions);
-    uses[of] = { centres: [...centres], short, ...(short.length > 0 && { keptFractions }), isGlobal };
+    uses[of] = { centres: [...centres], keptFractions, isGlobal };
   };
   traffic.onSuccessRate(update);
   traffic.onPathsChanged((changed) => {

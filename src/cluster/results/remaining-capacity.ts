@@ -110,9 +110,9 @@ export class RemainingCapacities {
         (pod.owner.kind === "ReplicaSet" || pod.owner.kind === "StatefulSet") &&
         priorityOf(pod) >= priorityMin,
     );
-    const mayWait = podSelection((isRequired && this.#model.requirements?.allowPending) || []);
+    const allowsPending = podSelection((isRequired && this.#model.requirements?.allowPending) || []);
     const kept = all.filter(
-      ({ namespace, name, workload }) => !mayWait(`${namespace}/${name}`, qualifiedName(workload)),
+      ({ namespace, name, workload }) => !allowsPending(`${namespace}/${name}`, qualifiedName(workload)),
     );
     // Pods that may stay Pending are no part of the load, unless the required capacity would then say nothing.
     const replicas = kept.some(({ workload }) => !hasTraffic || needed.has(workload)) ? kept : all;

@@ -32,7 +32,7 @@ export function rivalsIn(unplaced: PlacementCluster): RivalWorkloads {
       (other) =>
         (other !== workload || workload.size > 1) &&
         separatingKeys(workload.shape, other.shape, unplaced.cache).length > 0 &&
-        [...workload.nodes].some((node) => other.nodes.has(node)),
+        !workload.nodes.isDisjointFrom(other.nodes),
     );
     const others = separated.flatMap((other) => (other === workload ? [] : other.key));
     if (separated.length > 0) rivals.set(workload.key, others);

@@ -250,10 +250,10 @@ export class LossProofs {
 
   survives(nodes: readonly string[]): boolean {
     const drained = drainedWith(nodes, this.#drains);
-    const mayWait = ({ object, node }: PlacedPod): boolean =>
+    const needsNode = ({ object, node }: PlacedPod): boolean =>
       node === undefined || drained.length > 0 || fateOnFailedNode(object, () => undefined) === "replaced";
     return this.#known.getOrInsertComputed(nodes.join(), () =>
-      this.#counting.allFit({ nodes, drained }, mayWait),
+      this.#counting.allFit({ nodes, drained }, needsNode),
     );
   }
 

@@ -75,7 +75,7 @@ export function entriesOf({ data }: YamlDocument): ReadonlyMap<string, string> |
 
 function fromBase64(text: string): string {
   try {
-    return decodeText(Uint8Array.from(atob(text), (character) => character.charCodeAt(0)));
+    return decodeText(Uint8Array.fromBase64(text));
   } catch {
     return ""; // The API server would reject this Secret.
   }

@@ -26,7 +26,7 @@ describe("a store outside the cluster on the map", () => {
     expect(explanation?.join(" ")).toMatch(/lost its power.*quorum/);
   });
 
-  it("leaves a recording without stores in the format of earlier releases", () => {
+  it("leaves the key out of a recording without stores", () => {
     const plain = recorded({});
     expect(plain.run.recording).not.toContain('"stores"');
     expect(mapCentres(stateAt(plain.playback, 40))[0]?.storeMembers).toEqual([]);

@@ -67,7 +67,7 @@ function withoutUnneeded(
     const next = pending.shift();
     if (next === undefined) break;
     const left = new Set(next.flat());
-    const fewer = new Set([...shown].filter((part) => !left.has(part)));
+    const fewer = shown.difference(left);
     const half = Math.ceil(next.length / 2);
     if (isEnough(fewer)) shown = fewer;
     else if (next.length > 1) pending.push(next.slice(0, half), next.slice(half));
