@@ -10,6 +10,7 @@ import { expandPaths } from "../kube/read/files.ts";
 import { joinedIgnoredKinds } from "../kube/read/ignored-objects.ts";
 import { omittedPath } from "../kube/read/omissions.ts";
 import { distinctProblems, formatProblem, Problems } from "../kube/read/problems.ts";
+import { undecodedErrorsIn } from "../kube/read/undecoded.ts";
 import { openCheckout } from "../repository/checkout.ts";
 import { textAt } from "../repository/deployers/context.ts";
 import { valuesFilesIn } from "../repository/discovery/chart-roots.ts";
@@ -251,6 +252,7 @@ function inputsOf(
     ...(strict || isLone ? one.errors : []),
     ...(strict ? one.strictErrors : []),
   ]);
+  errors.push(...read.flatMap(({ unread }) => undecodedErrorsIn(unread)));
   if (errors.length > 0) throw new BadInput(distinctProblems(errors));
   if (read.length === 0) throw noWorkloadError(paths, [], others);
   const notes = production.flatMap((one) => one.notes);

@@ -48,7 +48,7 @@ export function readReleases(releases: readonly Release[], blocked: readonly Blo
       ],
       errors: [...invalid.values()].flat(),
       strictErrors: [
-        ...gaps.filter(({ affectsVerdict }) => affectsVerdict).map(gapError),
+        ...gaps.filter(({ affectsVerdict, isUndecoded }) => affectsVerdict && !isUndecoded).map(gapError),
         ...strictErrors(problems.list()),
       ],
       notes: problems.list().filter(({ omissions }) => omissions === undefined),

@@ -1,11 +1,13 @@
 /** The sources that the user names, in seatrial.yaml or with Helm's options. They replace the search for sources. */
+
 import { posix } from "node:path";
 import { fail } from "../base/assert.ts";
 import { BadInput } from "../experiments/input/bad-input.ts";
 import { Field } from "../kube/read/field.ts";
 import type { FileSource } from "../kube/read/file-source.ts";
 import { expandPaths } from "../kube/read/files.ts";
-import { Problems } from "../kube/read/problems.ts";
+import { formatProblem, Problems } from "../kube/read/problems.ts";
+import { undecodedError } from "../kube/read/undecoded.ts";
 import { isKustomization } from "../kube/read/unrendered-sources.ts";
 import type { YamlDocument, YamlPath } from "../kube/read/yaml-document.ts";
 import type { WrittenSource } from "../scenario/schema/check-sources.ts";
@@ -134,7 +136,9 @@ export function chartOfOptions(
   const files = values.map(normalised).map((file): Values => {
     const text = from.readFile(file);
     const data = text === undefined ? undefined : parseValues(text);
-    if (data === undefined) errors.push(`--values: expected a file with a YAML mapping, got "${file}"`);
+    const undecoded = undecodedError(text ?? "", file);
+    if (undecoded !== undefined) errors.push(formatProblem(undecoded));
+    else if (data === undefined) errors.push(`--values: expected a file with a YAML mapping, got "${file}"`);
     // The renderer cannot read the standard input or a pipe.
     const isOnDisk = isInside(file, checkout.root) || checkout.from.readFile(file) !== undefined;
     return file !== "-" && isOnDisk ? { type: "file", file } : { type: "inline", data: data ?? {} };

@@ -16,6 +16,8 @@ import { isMapping, valueAt } from "../base/units/plain-data.ts";
 import { listText } from "../base/words.ts";
 import { formatPath } from "../kube/read/field.ts";
 import type { FileSource, Rendering, RenderingProblem } from "../kube/read/file-source.ts";
+import { formatProblem } from "../kube/read/problems.ts";
+import { undecodedErrorsIn } from "../kube/read/undecoded.ts";
 import { isRemoteReference } from "../kube/read/unrendered-sources.ts";
 import type { YamlDocument } from "../kube/read/yaml-document.ts";
 import { renderingOf, sourceEntries } from "../scenario/rendered-sources.ts";
@@ -108,6 +110,8 @@ export async function renderScenarioSource(
   if (problems.length > 0) return { documents: [], files: [], problems };
   const { blocked } = repository;
   const { documents, gaps, replaced } = deployedBy(releases, blocked, blockedInto(releases, blocked));
+  problems.push(...undecodedErrorsIn(gaps).map((error) => ({ below: [], message: formatProblem(error) })));
+  if (problems.length > 0) return { documents: [], files: [], problems };
   const warnings = [
     ...placeholderWarnings(source),
     ...[...gaps, ...replaced].map(

@@ -64,6 +64,10 @@ describe("a cell of a workbook", () => {
     expect(sheet?.text).toBe("2027-01-01,6:00:00\n");
   });
 
+  it("has a question mark for a U+FFFD, which is no invalid byte there", async () => {
+    expect((await sheetOf([{ rows: [["K\uFFFDln"]] }]))?.text).toBe("K?ln\n");
+  });
+
   it("has the saved value of its formula, even if that is wrong, an error or empty", async () => {
     const cells = [
       "<c><f>1+1</f><v>5</v></c>",

@@ -48,7 +48,7 @@ describe("a byte that is not UTF-8", () => {
     expect([errors, notes]).toMatchObject([[{ file: "repo/shop.yaml", line: 1 }], []]);
     const gaps: Omission[] = [];
     for (const name of ["api.yaml", "names.json", "shop.yaml"]) readPlainFile(`repo/${name}`, from, gaps);
-    expect(gaps).toMatchObject([{ subject: "repo/shop.yaml", line: 1 }]);
+    expect(gaps).toMatchObject([{ subject: "repo/shop.yaml", line: 1, isUndecoded: true }]);
   });
 });
 

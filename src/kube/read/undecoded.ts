@@ -1,6 +1,7 @@
 /** Refuses a text at the first character that could not be decoded. */
-import type { Problem } from "../../base/problem.ts";
+import type { Omission, Problem } from "../../base/problem.ts";
 import { REPLACEMENT_CHARACTER, undecodedMessage } from "../../base/units/text.ts";
+import type { Problems } from "./problems.ts";
 import { isSavedSnapshot } from "./saved-snapshot.ts";
 import { lineAndColumn, type Position } from "./yaml-parts.ts";
 
@@ -21,4 +22,16 @@ export function undecodedAt(file: string, { line, column }: Position, message = 
 
 export function isUndecodedError({ isUndecoded }: Problem): boolean {
   return isUndecoded === true;
+}
+
+/** For a caller that only looks into a file, and must not take it for empty or invalid because of one character. */
+export function firstSyntaxError(problems: Problems): Problem | undefined {
+  return problems.errors().find((error) => !isUndecodedError(error));
+}
+
+/** Returns the errors for the files of a repository that have Kubernetes objects and an invalid byte. */
+export function undecodedErrorsIn(gaps: readonly Omission[]): Problem[] {
+  return gaps.flatMap(({ file, line = 1, message, isUndecoded }) =>
+    isUndecoded ? { file, line, path: "", message, severity: "error", isUndecoded } : [],
+  );
 }

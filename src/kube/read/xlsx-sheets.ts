@@ -2,7 +2,9 @@
  * Turns the sheets of a workbook into CSV, so that one reader serves both formats. Each row is one line, and so a
  * message's line number is the row number that the user sees.
  */
+
 import type { Cell, Sheet } from "hucre/xlsx";
+import { REPLACEMENT_CHARACTER } from "../../base/units/text.ts";
 import { WORKBOOK_LIMITS } from "./size-limits.ts";
 import { type ParsedWorkbook, SMALLER_WORKBOOK } from "./xlsx.ts";
 import { cellText } from "./xlsx-cells.ts";
@@ -69,7 +71,8 @@ export function sheetTables({ sheets, dateSystem }: ParsedWorkbook, headerOf: He
     const leftOut = struckRows(filled, unstruck.cells, header);
     return {
       ...about,
-      text: textOf(cells, leftOut),
+      // A cell may hold a character that an earlier conversion has lost. The readers of CSV would take it for an invalid byte.
+      text: textOf(cells, leftOut).replaceAll(REPLACEMENT_CHARACTER, "?"),
       problems: [
         ...formulaProblems(cells, header),
         ...conditionalProblems(cells, rules, header),

@@ -5,6 +5,7 @@ import { isMapping, listAt, mappingAt, valueAt } from "../../base/units/plain-da
 import type { FileSource } from "../../kube/read/file-source.ts";
 import type { Mapping } from "../../kube/read/operators/manifest.ts";
 import { Problems } from "../../kube/read/problems.ts";
+import { firstSyntaxError } from "../../kube/read/undecoded.ts";
 import { isRemoteReference } from "../../kube/read/unrendered-sources.ts";
 import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.ts";
 import { readManifestYaml } from "../../kube/read/yaml-reader.ts";
@@ -157,7 +158,7 @@ export function componentsOf(settings: Mapping, folder: string, { from }: Reposi
 export function parseValues(text: string): Mapping | undefined {
   const problems = new Problems();
   const data = readManifestYaml(text, "", problems)[0]?.data ?? {};
-  return isMapping(data) && !problems.hasErrors ? data : undefined;
+  return isMapping(data) && firstSyntaxError(problems) === undefined ? data : undefined;
 }
 
 /** JSON Merge Patch (RFC 7386). */

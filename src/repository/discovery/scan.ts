@@ -139,7 +139,8 @@ export function isOtherJson(file: string, from: FileSource): boolean {
 function isManifest(file: string, from: FileSource): boolean {
   if (!/\.ya?ml$/.test(file)) return file.endsWith(".json");
   const text = from.readFile(file) ?? "kind:";
-  return MANIFEST.test(text) && !TOOL_SETTINGS.test(text);
+  // UTF-16 without a byte order mark has a zero byte after each letter. Such a manifest must be reported, not overlooked.
+  return MANIFEST.test(text.replaceAll("\0", "")) && !TOOL_SETTINGS.test(text);
 }
 
 /** Finds the kustomizations that no other one includes, and all paths that any of them names. */

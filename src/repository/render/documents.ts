@@ -1,26 +1,32 @@
 /** Reads the files of a source, and gives rendered objects their positions in those files. */
 
-import type { Omission, Problem } from "../../base/problem.ts";
+import type { Omission } from "../../base/problem.ts";
 import { isMapping, textAt, valueAt } from "../../base/units/plain-data.ts";
 import type { FileSource } from "../../kube/read/file-source.ts";
 import { readDocuments } from "../../kube/read/json-documents.ts";
 import { CLUSTER_SCOPED, omittedPath } from "../../kube/read/omissions.ts";
 import type { Mapping } from "../../kube/read/operators/manifest.ts";
 import { Problems } from "../../kube/read/problems.ts";
-import { isUndecodedError } from "../../kube/read/undecoded.ts";
+import { firstSyntaxError, isUndecodedError } from "../../kube/read/undecoded.ts";
 import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.ts";
 import { readManifestYaml } from "../../kube/read/yaml-reader.ts";
 import { RenderFailure } from "./failure.ts";
 
-/** A file with an error has no documents, and is added to `gaps`. */
+/**
+ * A file with an error has no documents, and is added to `gaps`. One that only has an invalid byte keeps them, and its gap
+ * has `isUndecoded`, for which a command refuses it.
+ */
 export function readPlainFile(file: string, from: FileSource, gaps: Omission[]): YamlDocument[] {
   const problems = new Problems();
   const documents = [...readDocuments(file, from, problems)];
-  const error = problems.list().find(({ severity }) => severity === "error");
-  if (error === undefined) return documents;
-  // The encoding of another tool's file does not matter.
-  const hasObjects = documents.some(({ data }) => textAt(data, "apiVersion") !== "");
-  if (!hasObjects && problems.errors().every(isUndecodedError)) return documents;
+  const error = firstSyntaxError(problems);
+  if (error === undefined) {
+    const undecoded = problems.list().find(isUndecodedError);
+    // The encoding of another tool's file does not matter.
+    if (undecoded?.line !== undefined && documents.some(({ data }) => textAt(data, "apiVersion") !== ""))
+      gaps.push({ ...omittedPath(file, undecoded.message), line: undecoded.line, isUndecoded: true });
+    return documents;
+  }
   const isUnreadable = error.line === undefined && /\.ya?ml$/.test(file) && from.readFile(file) === undefined;
   const reason = isUnreadable
     ? "it cannot be read; if it is a link that leaves the repository, replace it with a copy"
@@ -29,15 +35,11 @@ export function readPlainFile(file: string, from: FileSource, gaps: Omission[]):
   return [];
 }
 
-/** Parses a file without which the source cannot be rendered. */
-export function parseRequired(
-  text: string,
-  file: string,
-  isHarmless: (error: Problem) => boolean = () => false,
-): YamlDocument[] {
+/** Parses a file without which the source cannot be rendered. Helm and Kustomize refuse its invalid bytes themselves. */
+export function parseRequired(text: string, file: string): YamlDocument[] {
   const problems = new Problems();
   const documents = readManifestYaml(text, file, problems);
-  const error = problems.list().find((problem) => problem.severity === "error" && !isHarmless(problem));
+  const error = firstSyntaxError(problems);
   if (error === undefined) return documents;
   throw new RenderFailure(`${file}:${error.line ?? 1}: ${error.message}`);
 }

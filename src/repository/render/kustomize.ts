@@ -1,7 +1,6 @@
 /** Builds a kustomization with `kustomize build` or `kubectl kustomize`. */
 
 import { isMapping, textAt } from "../../base/units/plain-data.ts";
-import { isUndecodedError } from "../../kube/read/undecoded.ts";
 import { generatedDocument, type YamlDocument } from "../../kube/read/yaml-document.ts";
 import { derivedFrom, parseRequired } from "./documents.ts";
 import { missingProgram, type Output, RenderFailure } from "./failure.ts";
@@ -32,8 +31,7 @@ export async function build(
   const args = [program === "kubectl" ? "kustomize" : "build", await staged.add(top, [], rendered)];
   const output = await outputOf(() => context.programs.run(program, args, staged.stage), staged);
   const originalsOf = remembered((name: string) => staged.origins.get(name)?.documents() ?? []);
-  // kustomize writes valid UTF-8, so a U+FFFD is part of the content, such as a dashboard in a ConfigMap.
-  const documents = parseRequired(output, `the output of ${top.file}`, isUndecodedError).map(({ data }) => {
+  const documents = parseRequired(output, `the output of ${top.file}`).map(({ data }) => {
     // The annotation names a resource's file, or the kustomization that generated the object.
     const name = textAt(data, "metadata", "annotations", ORIGIN).match(STAGED_NAME)?.at(-1) ?? "staged-0";
     const { file = top.file, chain = [] } = staged.origins.get(name) ?? {};
