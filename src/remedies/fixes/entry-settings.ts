@@ -25,7 +25,7 @@ export function statedEntry(
   files: EditedFiles,
   name: string,
 ): { path: YamlPath; stated: Partial<EntryPointInput> } {
-  const all = itemsAt(files.field([]), ["network", "entryPoints"]);
+  const all = itemsAt(files.field(["network", "entryPoints"]), []);
   const index = all.findIndex((one) => one.name === name);
   return { path: ["network", "entryPoints", index], stated: all[index] ?? {} };
 }

@@ -87,7 +87,7 @@ function shorterEntryFailover(seconds: number): Proposal {
     );
   return ({ files, model }) => {
     if (!usesEntryFailover(model.network) || usIn(files) <= seconds * SECOND) return undefined;
-    if (itemsAt(files.field([]), ["network", "entryPoints"]).some(({ kind }) => kind !== "ingress"))
+    if (itemsAt(files.field(["network", "entryPoints"]), []).some(({ kind }) => kind !== "ingress"))
       return undefined;
     return {
       summary: `entryFailover ${durationText(usIn(files.original))} -> ${durationText(seconds * SECOND)}`,

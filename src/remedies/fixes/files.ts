@@ -95,10 +95,13 @@ export class EditedFiles {
     return valueAt(manifest, pathInData(scenarioSchema, manifest, ["spec", ...path]));
   }
 
-  /** Returns the edits that give a mapping below the scenario's `spec` these members. */
+  /** Returns the edits that give a mapping below the scenario's `spec` these members, under the spellings of the file. */
   set(path: YamlPath, members: Readonly<Record<string, unknown>>): Edit[] {
     const source = this.#scenario();
-    return setMembers(source, pathInData(scenarioSchema, source.manifest, ["spec", ...path]), members);
+    const asWritten = (...keys: string[]) =>
+      pathInData(scenarioSchema, source.manifest, ["spec", ...path, ...keys]);
+    const written = Object.entries(members).map(([key, value]) => [asWritten(key).at(-1), value]);
+    return setMembers(source, asWritten(), Object.fromEntries(written));
   }
 
   /** Returns the path of a cluster's control plane settings. Those of `spec.controlPlane` would apply to all. */

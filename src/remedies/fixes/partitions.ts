@@ -37,7 +37,7 @@ export const SERVICE_CHECK = fixOf(({ files, subject }) => {
       `Let the health check at your DNS provider request the health endpoint of ${service}.`,
     ],
   };
-  const entryPoints = itemsAt(files.field([]), ["network", "entryPoints"]);
+  const entryPoints = itemsAt(files.field(["network", "entryPoints"]), []);
   const index = entryPoints.findIndex(({ kind }) => kind === "dns");
   const dns = entryPoints[index];
   if (dns !== undefined) {

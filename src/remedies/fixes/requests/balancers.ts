@@ -54,7 +54,7 @@ export const HEALTH_CHECKS = fixOf(
       in: hosts,
       ...(isInOneCluster && { to: names }),
     };
-    const entries = itemsAt(files.field([]), ENTRY_POINTS);
+    const entries = itemsAt(files.field(ENTRY_POINTS), []);
     const index = entries.findIndex(({ name }) => name === entry.name);
     // A virtual IP moves only within one network.
     const isInOneSite = isInOneCluster && new Set(centres.map(({ site }) => site)).size === 1;
