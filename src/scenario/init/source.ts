@@ -9,6 +9,7 @@ import { NodeGroupReader } from "../../kube/read/node-groups.ts";
 import { formatProblem, Problems } from "../../kube/read/problems.ts";
 import { SIMULATION_LIMITS } from "../../kube/read/size-limits.ts";
 import { type TextFile, withTexts } from "../../kube/read/texts.ts";
+import { isUndecodedError } from "../../kube/read/undecoded.ts";
 import type { AdviseOnSource } from "../../kube/read/unrendered-sources.ts";
 import type { YamlDocument } from "../../kube/read/yaml-document.ts";
 import { isWorkload } from "../../kube/rules/workload-kinds.ts";
@@ -133,6 +134,8 @@ function readManifests(
   const reading = { sizeLimits: SIMULATION_LIMITS, isReadLater, advise };
   const found = findManifests(searchPaths, from, reading, rendered);
   if (found.renderedErrors.length > 0) return { errors: found.renderedErrors };
+  const undecoded = found.errors.filter(isUndecodedError);
+  if (undecoded.length > 0) return { errors: undecoded };
   if (isPiped && !found.files.includes("-")) return { errors: found.errors };
   if (!found.objects.some(canBeStudied))
     return withoutManifests(referenced?.inputs ?? paths, name, found, from);

@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, describe, expect, it, onTestFinished } from "vitest";
+import { app } from "../../check/repository/in-memory.ts";
 import { GBK_TABLE } from "../../kube/hand-made-workbooks.ts";
 import { Workspace } from "./harness.ts";
 
@@ -23,5 +24,23 @@ describe("--encoding", () => {
   ])("needs a table in %j", async (args, flags) => {
     const { code, stderr } = await workspace.inFolder(...args, "--encoding", "gbk");
     expect([code, stderr]).toEqual([2, expect.stringContaining(flags)]);
+  });
+});
+
+describe("a manifest with a comment in Latin-1", () => {
+  it.each([
+    ["alone", {}],
+    [
+      "beside a kustomization",
+      { "web/kustomization.yaml": "resources: [app.yaml]\n", "web/app.yaml": app("web") },
+    ],
+  ])("stops init, %s, so that no scenario lacks it", async (_, others) => {
+    const workspace = new Workspace();
+    onTestFinished(() => workspace.remove());
+    const files = { ...others, "k8s/cart.yaml": app("cart"), "k8s/pay.yaml": `${app("pay")}# Köln\n` };
+    for (const [path, text] of Object.entries(files)) workspace.write(path, Buffer.from(text, "latin1"));
+    const { code, stderr } = await workspace.inFolder("init", ".", "--out", "study");
+    expect([code, stderr]).toEqual([2, expect.stringMatching(/^\S*k8s\/pay.yaml:15:.*UTF-8/)]);
+    expect(workspace.has("study")).toBe(false);
   });
 });

@@ -186,7 +186,8 @@ async function contentOf(
   const { name, values = [], set = [], environment, warn } = search;
   const asWritten = (reason: BadInput): PathContent => {
     const isAsked = values.length + set.length > 0 || environment !== undefined;
-    if (isAsked || findManifests([input], from).files.length === 0) throw reason;
+    const isUndecoded = reason.problems.some((problem) => problem?.isUndecoded);
+    if (isAsked || isUndecoded || findManifests([input], from).files.length === 0) throw reason;
     warn(`${input}: warning: it is read as plain manifests: ${reason.lines[0]}`);
     return { paths: [input] };
   };
