@@ -86,8 +86,11 @@ function reduced(
   const planners = new Map<number, Planner>();
   const fits: FitsInMonth = (counts, month = breakdown.month ?? 0) => {
     const cluster = month > 0 && timeline ? timeline.autoscaledIn(month) : planner.cluster;
-    const own = planners.getOrInsertComputed(month, () => new Planner(cluster.with(change), planner.task));
-    return own.allows(counts) && own.fits(counts);
+    const ofMonth = planners.getOrInsertComputed(
+      month,
+      () => new Planner(cluster.with(change), planner.task),
+    );
+    return ofMonth.allows(counts) && ofMonth.fits(counts);
   };
   const peak = present(steps[(breakdown.month ?? 1) - 1], "the breakdown is of a planned month").counts;
   const fewer = fewestNodes(plan, peak, fits);

@@ -40,8 +40,9 @@ export function worsening(before: BaselineFinding, after: BaselineFinding): stri
     after.severity === "warning" && before.likelihood !== undefined && after.likelihood !== undefined;
   for (const outcome of outcomesOf(after)) {
     const { trial, figures } = outcome;
-    const sameKind = outcomesOf(before).filter((one) => one.trial.kind === trial.kind);
-    const earlier = sameKind.find((one) => needsSlowStart(one) === needsSlowStart(outcome)) ?? sameKind[0];
+    const sameKind = outcomesOf(before).filter((candidate) => candidate.trial.kind === trial.kind);
+    const earlier =
+      sameKind.find((candidate) => needsSlowStart(candidate) === needsSlowStart(outcome)) ?? sameKind[0];
     if (earlier === undefined && isUnlucky) continue;
     // Only a Service that survives the usual order of an upgrade is tried in the worst one, whose outage is longer.
     const hasEnd = !figures.untilRepair && !figures.neverEnds;

@@ -38,7 +38,7 @@ export function disasterResults(
   const stages = row && shown.rto?.course === "recovers" ? recoveryStages(run, row, shown.of) : [];
   const timeline = timelineOf(run, failure, stages, facts);
   // Pods pack differently in each run, so the slowest run need not be the one that carries the least.
-  const others = runs.filter((one) => one !== run && one.facts.remainingCapacity?.length);
+  const others = runs.filter((other) => other !== run && other.facts.remainingCapacity?.length);
   const [carriedLoad] = [
     carriedLoadOf(run, shown),
     ...others.map((one) =>
@@ -229,7 +229,7 @@ function carriedLoadOf(
   const recovery = row && rto?.course === "recovers" ? recoveryIn(row, of) : undefined;
   const recoveredUs = recovery && outageStartUs({ atUs, ...recovery }) + recovery.rtoUs;
   // Of failures that begin together, the last has seen all lost nodes.
-  const { fits = [], unlimited = [] } = facts.remainingCapacity?.findLast((one) => one.atUs === atUs) ?? {};
+  const { fits = [], unlimited = [] } = facts.remainingCapacity?.findLast((loss) => loss.atUs === atUs) ?? {};
   const [then, last] = [fits.findLast(({ fromUs }) => fromUs <= (recoveredUs ?? Infinity)), fits.at(-1)];
   if (then === undefined || last === undefined) return undefined;
   const fit = fittingFraction(last.bottleneck) < fittingFraction(then.bottleneck) ? last : then;

@@ -226,7 +226,7 @@ function isLastingOverload({ facts, run, of, untilUs, failedRequests }: RunRow):
     facts?.cpuShortage !== undefined &&
     failedRequests >= 1 &&
     run.conditions?.some((one) => one.of === of && one.condition === "unanswered") === true &&
-    run.causes.some((one) => one.of === of && one.ongoing && one.untilUs <= untilUs + MINUTE)
+    run.causes.some((cause) => cause.of === of && cause.ongoing && cause.untilUs <= untilUs + MINUTE)
   );
 }
 

@@ -57,7 +57,7 @@ export function failureGroups(failures: readonly FailureOutcome[], terms?: Topol
       outcome: {
         ...slowest,
         failing,
-        peakFailing: Math.max(...members.map((one) => one.peakFailing ?? 0)),
+        peakFailing: Math.max(...members.map((member) => member.peakFailing ?? 0)),
         stores: worstStores(members),
         noQuorum,
         ...(downtimePerYear && { downtimePerYear }),

@@ -53,15 +53,15 @@ export class ObjectCopies {
   }
 
   /** The order of the ids does not change. */
-  podIds(own: readonly number[]): readonly number[] {
-    return this.#podLists.getOrInsertComputed(own, () => own.map((id) => this.pod(id).id));
+  podIds(originalIds: readonly number[]): readonly number[] {
+    return this.#podLists.getOrInsertComputed(originalIds, () => originalIds.map((id) => this.pod(id).id));
   }
 
-  details(own: EndpointDetails | undefined): EndpointDetails | undefined {
-    if (own === undefined) return undefined;
-    return this.#details.getOrInsertComputed(own, () => ({
-      ...own,
-      terminating: this.podIds(own.terminating),
+  details(original: EndpointDetails | undefined): EndpointDetails | undefined {
+    if (original === undefined) return undefined;
+    return this.#details.getOrInsertComputed(original, () => ({
+      ...original,
+      terminating: this.podIds(original.terminating),
     }));
   }
 

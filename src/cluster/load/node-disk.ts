@@ -46,14 +46,14 @@ export class NodeDisk {
 
   setRunning(pod: PodRecord, writer: DiskWriter, isRunning: boolean): void {
     const { sim } = this.#core;
-    const own = this.#pods.getOrInsertComputed(pod, () => ({
+    const usage = this.#pods.getOrInsertComputed(pod, () => ({
       ...writer,
       limits: this.#limitsFor(pod, writer),
       startedUs: undefined,
       earlierUs: 0,
     }));
-    own.earlierUs += sim.now - (own.startedUs ?? sim.now);
-    own.startedUs = isRunning ? sim.now : undefined;
+    usage.earlierUs += sim.now - (usage.startedUs ?? sim.now);
+    usage.startedUs = isRunning ? sim.now : undefined;
   }
 
   /** Frees what was charged to the pods that have ended. */

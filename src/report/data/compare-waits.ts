@@ -13,7 +13,7 @@ const WAIT_MIN_S = 1;
 /** Returns nothing if each pod or job started at once or never. The chart opens with the first wait that the policies are ranked by. */
 export function waitChart({ runs, policies, rankings = [] }: ScenarioResults): AnyChart[] {
   const histograms = runs.flatMap(
-    ({ policy, facts }) => facts.waits?.map((one) => ({ ...one, policy })) ?? [],
+    ({ policy, facts }) => facts.waits?.map((wait) => ({ ...wait, policy })) ?? [],
   );
   const groups = [...Map.groupBy(histograms, keyOf)].flatMap(([key, own]) =>
     own.slice(0, 1).map(({ unit, of }) => ({

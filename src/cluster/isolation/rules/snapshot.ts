@@ -171,9 +171,9 @@ export function snapshotWorkloads(objects: readonly KubernetesObject[]): Workloa
   );
   const known = new Set(written.map(({ key }) => key));
   const found = new Map<string, WorkloadPod[]>();
-  for (const one of pods) {
-    if (known.has(one.workload)) continue;
-    found.getOrInsert(one.workload, []).push(one);
+  for (const pod of pods) {
+    if (known.has(pod.workload)) continue;
+    found.getOrInsert(pod.workload, []).push(pod);
   }
   const inferred = [...found].flatMap(([key, ownPods]): Workload[] => {
     const [first] = ownPods;

@@ -16,8 +16,8 @@ const RULES: Readonly<Record<PreemptionReason, (by: string) => string>> = {
 export function preemptionFacts({ results }: FactSources): Fact[] {
   // A run has one row for each flavor and resource of a queue, and they all have the same preemptions.
   const entries = results.runs.flatMap(({ queues = [] }) =>
-    [...new Map(queues.map((row) => [row.clusterQueue, row.facts.preemptions]))].flatMap(([queue, own]) =>
-      own.map((one) => ({ queue, ...one })),
+    [...new Map(queues.map((row) => [row.clusterQueue, row.facts.preemptions]))].flatMap(
+      ([queue, preemptions]) => preemptions.map((preemption) => ({ queue, ...preemption })),
     ),
   );
   const groups = [...Map.groupBy(entries, ({ queue, reason, by }) => `${queue} ${reason} ${by}`).values()];

@@ -63,11 +63,11 @@ export function entryPointFacts(sources: FactSources): Fact[] {
   const [of] = causes.find(({ kind, matters }) => kind === "entryPoint" && matters)?.objects ?? [];
   if (of === undefined) return [];
   const values = results.runs.map((run) => {
-    const own = run.causes.filter(({ kind, object }) => kind === "entryPoint" && object === of);
+    const causes = run.causes.filter(({ kind, object }) => kind === "entryPoint" && object === of);
     return {
       replication: run.replication,
-      value: (rankCauses([{ ...run, causes: own }])[0]?.worst.durationUs ?? 0) / SECOND,
-      censored: own.some(({ ongoing }) => ongoing),
+      value: (rankCauses([{ ...run, causes }])[0]?.worst.durationUs ?? 0) / SECOND,
+      censored: causes.some(({ ongoing }) => ongoing),
     };
   });
   const spread = results.spreadOf(values, "lower");

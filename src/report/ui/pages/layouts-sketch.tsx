@@ -92,7 +92,7 @@ function barsOf(sketch: LayoutSketch): Bar[] {
   let left = 0;
   for (const { centres } of sketch.sites) {
     for (const [index, { name, isStandby }] of centres.entries()) {
-      const cluster = sketch.clusters.find((one) => one.centres.includes(name));
+      const cluster = sketch.clusters.find((candidate) => candidate.centres.includes(name));
       const [x, width, last] = [left + PADDING + index * step, step - PADDING, bars.at(-1)];
       if (cluster !== undefined && last?.cluster === cluster) last.width = x + width - last.x;
       else if (cluster !== undefined || isStandby) bars.push({ cluster, x, width });
