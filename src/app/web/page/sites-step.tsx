@@ -1,6 +1,6 @@
 /** The second step of a study: its sites, which `seatrial init` takes as `--sites`. */
 import "./sites-step.css";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { Button } from "../../../report/ui/common/controls.tsx";
 import { errorsOf, type RowErrors, type SiteRow, sketchOf } from "../values/site-rows.ts";
 import { SitesSketch } from "./sites-sketch.tsx";
@@ -17,7 +17,10 @@ export function SitesStep({ rows, onRows, onDone }: SitesProps) {
   /** Each new object moves the focus to the first match of its selector. */
   const [focus, setFocus] = useState<{ readonly selector: string }>();
   const form = useRef<HTMLFormElement>(null);
-  useEffect(() => focus && form.current?.querySelector<HTMLElement>(focus.selector)?.focus(), [focus]);
+  // An effect after the next paint could take the focus from a field that the user has chosen meanwhile.
+  useLayoutEffect(() => {
+    if (focus !== undefined) form.current?.querySelector<HTMLElement>(focus.selector)?.focus();
+  }, [focus]);
   const errors = errorsOf(rows);
   const update = (next: readonly SiteRow[], focusedRow: number): void => {
     onRows(next);
