@@ -2,6 +2,7 @@
  * Prepares a running cluster for capacity planning. A plan sizes node pools, so the Node objects of a snapshot or
  * of a scenario are replaced by pools of similar nodes, and all pods are scheduled again.
  */
+
 import { dirname, join, relative } from "node:path";
 import { formatDuration } from "../base/units/time.ts";
 import { nameOfPath } from "../experiments/import/names.ts";
@@ -14,6 +15,7 @@ import { Problems } from "../kube/read/problems.ts";
 import { readSnapshotFiles } from "../kube/read/snapshot.ts";
 import { writeYaml } from "../kube/read/yaml.ts";
 import { compileWithFailures } from "../outages/compile-failures.ts";
+import { KNOWN_PRODUCTS } from "../products/known-products.ts";
 import { clusterFacts, warmUpFor } from "../scenario/init/facts.ts";
 import { scenarioData } from "../scenario/init/fields.ts";
 import { MANIFESTS_FOLDER } from "../scenario/init/snapshot.ts";
@@ -33,7 +35,10 @@ export function scenarioOfSnapshot(file: string, folder: PlanFolder, warn: Warn)
   if (isScenario(file, from) || kindOfFile(file, from) !== "manifests") return undefined;
   const name = nameOfPath(file.replace(/\.\w+(?:\.gz)?$/, ""));
   const problems = new Problems();
-  const snapshot = { ...readSnapshotFiles([file], from, problems), omissions: problems.omissions() };
+  const snapshot = {
+    ...readSnapshotFiles([file], from, problems, KNOWN_PRODUCTS),
+    omissions: problems.omissions(),
+  };
   stopOrWarn(problems, warn);
   if (!snapshot.objects.some(({ kind }) => kind === "Node"))
     throw new BadInput([`${file}: expected a scenario, or a snapshot with its Node objects`]);

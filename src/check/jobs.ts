@@ -11,6 +11,7 @@ import { type ManifestGroup, reducedSnapshot } from "../kube/read/snapshot.ts";
 import { completeSnapshot } from "../kube/rules/snapshot/complete.ts";
 import { topControllers, topLevelObjects } from "../kube/rules/snapshot/workloads.ts";
 import { isWorkload, podSpecOf, subjectOf, workloadSize } from "../kube/rules/workload-kinds.ts";
+import { KNOWN_PRODUCTS } from "../products/known-products.ts";
 import type { ClusterFacts } from "../scenario/init/facts.ts";
 import { scenarioName } from "../scenario/init/name.ts";
 import { combined, mergedFields, type Part } from "../scenario/init/part.ts";
@@ -219,7 +220,10 @@ function jobFor(
     meshGaps,
     longLived,
     parts,
-    manifests: [...reducedSnapshot({ objects: kept, raw }, { owned: scope === "snapshot" }), ...more],
+    manifests: [
+      ...reducedSnapshot({ objects: kept, raw }, KNOWN_PRODUCTS, { owned: scope === "snapshot" }),
+      ...more,
+    ],
     files: own.files,
     uncheckedProfiles: new Map(facts.applications.profiles.map((one) => [one.name, one.unchecked])),
   };

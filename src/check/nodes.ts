@@ -14,6 +14,7 @@ import { OLD_REGION, OLD_ZONE, placeOf } from "../kube/read/snapshot.ts";
 import { generatedDocument, type YamlDocument } from "../kube/read/yaml-document.ts";
 import { isWorkload, podSpecOf, workloadSize } from "../kube/rules/workload-kinds.ts";
 import { podRequestsOf } from "../policies/framework/pod-requests.ts";
+import { KNOWN_PRODUCTS } from "../products/known-products.ts";
 import {
   type ClusterLayout,
   dedicatedNodeCount,
@@ -155,7 +156,7 @@ export function spareNodeDocuments(
       const name = `spare-${zone + 1}-${index + 1}`;
       const metadata = { name, labels: { ...largest.metadata.labels, [LABEL_HOSTNAME]: name } };
       const data = {
-        ...(isMapping(manifest) && reducedManifest(manifest)),
+        ...(isMapping(manifest) && reducedManifest(manifest, KNOWN_PRODUCTS)),
         apiVersion: "v1",
         kind: "Node",
         metadata,

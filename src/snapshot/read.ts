@@ -7,13 +7,13 @@ import type { KubernetesObject } from "../kube/api/objects.ts";
 import { isCustomGroup } from "../kube/read/api-groups.ts";
 import type { Field } from "../kube/read/field.ts";
 import type { FileSource } from "../kube/read/files.ts";
-import { isHarmless } from "../kube/read/harmless-kinds.ts";
 import { readDocuments } from "../kube/read/json-documents.ts";
 import { readManifests } from "../kube/read/manifests.ts";
 import { type AutoscaledGroup, NodeGroupReader } from "../kube/read/node-groups.ts";
 import type { Problems } from "../kube/read/problems.ts";
 import { deployedFiles } from "../kube/read/unlisted-files.ts";
 import type { YamlDocument } from "../kube/read/yaml-document.ts";
+import { KNOWN_PRODUCTS } from "../products/known-products.ts";
 
 /** A Kubernetes object as written in its file. */
 export type RawObject = Readonly<Record<string, unknown>>;
@@ -63,6 +63,7 @@ export function readObjects(
   const files = deployedFiles(paths, from, problems);
   const nodeGroups = new NodeGroupReader();
   const objects = readManifests(documentsOf(files, from, problems), problems, {
+    products: KNOWN_PRODUCTS,
     schedulingOnly: true,
     isSnapshot,
     nodeGroups,
@@ -108,7 +109,7 @@ class UnmodelledFeatures {
     const group = typeof version === "string" ? (version.split("/")[0] ?? "") : "";
     const feature = SCHEDULING_GROUPS.get(group);
     if (feature !== undefined) this.#add(`${kind} (${feature}) affects`, object.at("kind"));
-    else if (isCustomGroup(group) && !isHarmless(group, kind))
+    else if (isCustomGroup(group) && !KNOWN_PRODUCTS.isHarmless(group, kind))
       this.#add(`${kind} may affect`, object.at("kind"));
     else return false;
     return true;

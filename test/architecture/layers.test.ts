@@ -2,7 +2,15 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { localImports, parse, ROOT, SOURCES, type SourceFile, valueImports } from "./sources.ts";
+import {
+  localImports,
+  parse,
+  productFilesOf,
+  ROOT,
+  SOURCES,
+  type SourceFile,
+  valueImports,
+} from "./sources.ts";
 
 const RANDOM = ["engine/random.ts", "engine/variates.ts"];
 const WORKLOAD_KINDS = "kube/rules/workload-kinds.ts";
@@ -70,6 +78,19 @@ const MIGRATIONS: Readonly<Record<string, string>> = {
   "migration/baseline.ts": "check",
   "migration/drill-sheet.ts": "drill",
 };
+
+/** The layer that reads each list of the products, from the first to the last. */
+const PRODUCT_LISTS: Readonly<Record<string, string>> = {
+  "products/lists/description.ts": "base",
+  "products/known-products.ts": "kube/read",
+  "products/lists/profiles.ts": "scenario",
+};
+
+/** A product's file is part of the first layer whose list imports it, directly or not. The rules are those of a migration. */
+const ADOPTED = new Map(Object.entries(MIGRATIONS));
+for (const [list, layer] of Object.entries(PRODUCT_LISTS)) {
+  for (const path of productFilesOf(list)) ADOPTED.getOrInsert(path, layer);
+}
 
 /**
  * The folders and files that each layer may import besides its own. A file belongs to the layer with the longest
@@ -481,14 +502,14 @@ function forbiddenImports(file: SourceFile): string[] {
   return localImports(file)
     .filter(
       (target) =>
-        layerOf(target) !== layer && !allowed.some((path) => isWithin(MIGRATIONS[target] ?? target, path)),
+        layerOf(target) !== layer && !allowed.some((path) => isWithin(ADOPTED.get(target) ?? target, path)),
     )
     .filter((target) => !isAllowedType(target))
     .map((target) => `${file.path} imports ${target}`);
 }
 
 function layerOf(path: string): string | undefined {
-  if (Object.hasOwn(MIGRATIONS, path)) return MIGRATIONS[path];
+  if (ADOPTED.has(path)) return ADOPTED.get(path);
   return Object.keys(MAY_IMPORT)
     .filter((layer) => isWithin(path, layer))
     .sort((a, b) => b.length - a.length)[0];

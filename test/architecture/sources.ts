@@ -53,3 +53,13 @@ export function valueImports({ path, text }: SourceFile): string[] {
   const notLoaded = /^(?:import|export) type [^;"=]*from "[^"]+";|\bimport\(\s*"[^"]+"/gm;
   return [...new Set(localImports(parse(path, text.replace(notLoaded, ""))))];
 }
+
+/** Returns a list of src/products with the files of that folder that it imports, directly or not. */
+export function productFilesOf(list: string): string[] {
+  const reached = new Set([list]);
+  for (const path of reached) {
+    const imports = SOURCES.filter((file) => file.path === path).flatMap(localImports);
+    for (const target of imports) if (target.startsWith("products/")) reached.add(target);
+  }
+  return [...reached];
+}

@@ -8,6 +8,7 @@ import { listUnchecked } from "../../src/check/unchecked/list.ts";
 import { readManifests } from "../../src/kube/read/manifests.ts";
 import { Problems } from "../../src/kube/read/problems.ts";
 import { readYaml } from "../../src/kube/read/yaml-reader.ts";
+import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 import { gapsText, uncheckedTexts } from "../../src/report/check/unchecked.ts";
 import { unmodelledSentences } from "../../src/report/summary/unmodelled.ts";
 import { loadScenario } from "../../src/scenario/compile/compile.ts";
@@ -27,7 +28,7 @@ const FLOW = "flowcontrol.apiserver.k8s.io/v1 FlowSchema";
 
 function verdictsOf(text: string): string[] {
   const problems = new Problems();
-  readManifests(readYaml(text, "m.yaml", problems), problems);
+  readManifests(readYaml(text, "m.yaml", problems), problems, { products: KNOWN_PRODUCTS });
   return [
     gapsText(inputOf(text).unread ?? []),
     unmodelledSentences(unmodelledAmong(problems.list()))[0] ?? "",

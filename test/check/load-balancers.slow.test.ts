@@ -1,10 +1,12 @@
 /** Tests how cloud load balancers are recognised, and what a check assumes about them. */
+
 import { describe, expect, it } from "vitest";
 import { describeCluster } from "../../src/check/cluster.ts";
 import { readCheckConfig } from "../../src/check/config.ts";
 import type { CheckSettings } from "../../src/check/types.ts";
 import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
 import { modelledResources } from "../../src/kube/read/resources.ts";
+import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 import { memory } from "../scenario/support.ts";
 import { assessed, assessedIn, expectAssumed, inputOf } from "./harness.ts";
 
@@ -146,7 +148,7 @@ describe("a cloud load balancer", () => {
   });
 
   it("has its classes in a snapshot", () => {
-    const asked = modelledResources().map(({ plural }) => plural);
+    const asked = modelledResources(KNOWN_PRODUCTS).map(({ plural }) => plural);
     expect(asked).toEqual(expect.arrayContaining(["ingressclasses", "gatewayclasses"]));
   });
 });

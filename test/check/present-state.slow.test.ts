@@ -1,4 +1,5 @@
 /** Tests what the check says about the pods and nodes that are broken in a snapshot, and how its trials treat them. */
+
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../src/base/units/time.ts";
 import { describeCluster } from "../../src/check/cluster.ts";
@@ -9,6 +10,7 @@ import { Problems } from "../../src/kube/read/problems.ts";
 import { readWithRaw, reducedSnapshot } from "../../src/kube/read/snapshot.ts";
 import { generatedDocument } from "../../src/kube/read/yaml-document.ts";
 import { presentState } from "../../src/kube/rules/snapshot/present-state.ts";
+import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 import { blockedPodsFinder } from "../../src/remedies/manifests/blocked-pods.ts";
 import { checkVerdict, factsOf } from "../../src/report/check/words.ts";
 import { clusterOf, compiledOf } from "../cluster/scenarios.ts";
@@ -39,6 +41,7 @@ const read = (manifests: readonly Manifest[]) =>
   readWithRaw(
     manifests.map((one) => generatedDocument("f.yaml", one)),
     new Problems(),
+    { products: KNOWN_PRODUCTS },
   );
 
 describe("the fault of a pod", () => {
@@ -70,7 +73,9 @@ describe("the fault of a pod", () => {
     ["an overdue deletion", terminating(HOURS_AGO), "Terminating"],
   ])("is the same before and after the reduction, which drops messages, for %s", (_, state, reason) => {
     const original = read([...nodes(), ...workload("web", [state])]);
-    const reduced = reducedSnapshot(original, { owned: true }).flatMap(({ manifests }) => manifests);
+    const reduced = reducedSnapshot(original, KNOWN_PRODUCTS, { owned: true }).flatMap(
+      ({ manifests }) => manifests,
+    );
     for (const { objects } of [original, read(reduced)])
       expect([...presentState(objects).faults.values()].map((one) => one.reason)).toEqual(
         reason ? [reason] : [],
@@ -160,7 +165,9 @@ describe("the present state", () => {
       { ...first, metadata: { name: "new", creationTimestamp: JUST_NOW } },
       ...workload("web", [{ ...state, isUnbound: true }]),
     ]);
-    const reduced = reducedSnapshot(original, { owned: true }).flatMap(({ manifests }) => manifests);
+    const reduced = reducedSnapshot(original, KNOWN_PRODUCTS, { owned: true }).flatMap(
+      ({ manifests }) => manifests,
+    );
     const { findings } = await assessed(reduced);
     expect(findings.filter(({ present }) => present).map(({ title }) => title)).toEqual([
       "shop/web is down now (Unschedulable)",

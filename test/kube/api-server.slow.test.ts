@@ -6,6 +6,7 @@
  *   kubectl proxy --port 8001 &
  *   SEATRIAL_API_SERVER=http://127.0.0.1:8001 npx vitest run test/kube/api-server.slow.test.ts
  */
+
 import { writeFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { formatQuantity } from "../../src/base/units/quantity.ts";
@@ -17,6 +18,7 @@ import { readYaml } from "../../src/kube/read/yaml-reader.ts";
 import { admitObjects, DEFAULT_ADMISSION } from "../../src/kube/rules/admission.ts";
 import { LimitRanges } from "../../src/kube/rules/limit-ranges.ts";
 import { Quotas } from "../../src/kube/rules/quotas.ts";
+import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 import { type ApiCase, fileOf, readCases, withAnswers } from "./api-server/cases.ts";
 import { createPods, submitDryRun } from "./api-server/client.ts";
 
@@ -65,7 +67,9 @@ const DELIBERATE_DIFFERENCES = new Set([
 
 function problemsOf({ manifest }: ApiCase): Problems {
   const problems = new Problems();
-  const objects = readManifests(readYaml(JSON.stringify(manifest), "f.json", problems), problems);
+  const objects = readManifests(readYaml(JSON.stringify(manifest), "f.json", problems), problems, {
+    products: KNOWN_PRODUCTS,
+  });
   admitObjects(objects, { ...DEFAULT_ADMISSION, file: "f.json" }, problems);
   return problems;
 }
@@ -125,7 +129,9 @@ describe("A namespace with LimitRanges and ResourceQuotas", () => {
     const answers = readNamespaces().map(({ bounds, pods }) => {
       const problems = new Problems();
       const read = ({ manifest }: ApiCase) =>
-        readManifests(readYaml(JSON.stringify(manifest), "f.json", problems), problems);
+        readManifests(readYaml(JSON.stringify(manifest), "f.json", problems), problems, {
+          products: KNOWN_PRODUCTS,
+        });
       const objects = bounds.flatMap(read);
       const [ranges, quotas] = [new LimitRanges(objects), new Quotas(objects)];
       return pods.flatMap((testCase) => {

@@ -4,6 +4,7 @@ import { readCheckInput } from "../../src/check/input.ts";
 import { loadManifests } from "../../src/kube/read/manifests.ts";
 import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
 import { readTasks, TASKS_HEADER } from "../../src/kube/traces/tasks.ts";
+import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 import { parseScenario } from "../../src/scenario/scenario.ts";
 import { manifestOf } from "./api-server/cases.ts";
 import { memorySource } from "./helpers.ts";
@@ -24,7 +25,9 @@ function textOf(...manifests: readonly (string | object)[]): string {
 
 function read(text: string) {
   const problems = new Problems();
-  const objects = loadManifests(["f.yaml"], memorySource({ "f.yaml": text }), problems);
+  const objects = loadManifests(["f.yaml"], memorySource({ "f.yaml": text }), problems, {
+    products: KNOWN_PRODUCTS,
+  });
   return { objects, problems, messages: problems.list().map(formatProblem) };
 }
 

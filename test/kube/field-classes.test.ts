@@ -1,4 +1,5 @@
 /** No field that decides where pods run or which requests reach them may be ignored without a reason. */
+
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { qualifiesEveryVerdict } from "../../src/base/warnings.ts";
@@ -6,6 +7,7 @@ import { TYPES } from "../../src/kube/read/api-rules/types.ts";
 import { readManifests } from "../../src/kube/read/manifests.ts";
 import { Problems } from "../../src/kube/read/problems.ts";
 import { readYaml } from "../../src/kube/read/yaml-reader.ts";
+import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 import { FIELD_CLASSES, type FieldClass } from "./field-classes.ts";
 
 type ApiType = keyof typeof FIELD_CLASSES;
@@ -43,7 +45,7 @@ const MANIFESTS: Record<ApiType, (fields: object) => object> = {
 function read(type: ApiType, fields: object) {
   const problems = new Problems();
   const text = JSON.stringify({ metadata: { name: "a" }, ...MANIFESTS[type](fields) });
-  const objects = readManifests(readYaml(text, "f.yaml", problems), problems);
+  const objects = readManifests(readYaml(text, "f.yaml", problems), problems, { products: KNOWN_PRODUCTS });
   expect(problems.errorCount, text).toBe(0);
   return { objects, warnings: problems.list().map(({ warning }) => warning) };
 }

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { loadManifests } from "../../src/kube/read/manifests.ts";
 import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
 import { NO_FILES, withTexts } from "../../src/kube/read/texts.ts";
+import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 
 function service(name: string, release: string, namespace?: string): object {
   const metadata = { name, namespace, labels: { "app.kubernetes.io/instance": release } };
@@ -18,7 +19,9 @@ function deployment(name: string, pod: object, spec: object = {}): object {
 function read(objects: object[], comment = "# Source: shop/templates/all.yaml") {
   const text = objects.map((object) => `---\n${comment}\n${JSON.stringify(object)}\n`).join("");
   const problems = new Problems();
-  const found = loadManifests(["all.yaml"], withTexts(NO_FILES, "", [{ path: "all.yaml", text }]), problems);
+  const found = loadManifests(["all.yaml"], withTexts(NO_FILES, "", [{ path: "all.yaml", text }]), problems, {
+    products: KNOWN_PRODUCTS,
+  });
   const names = found.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
   return { found, names, messages: problems.list().map(formatProblem) };
 }

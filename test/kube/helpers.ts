@@ -7,6 +7,7 @@ import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
 import { readSnapshotFiles, type Snapshot } from "../../src/kube/read/snapshot.ts";
 import { NO_FILES, withTexts } from "../../src/kube/read/texts.ts";
 import { readManifestYaml, readYaml } from "../../src/kube/read/yaml-reader.ts";
+import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 
 /** Returns a FileSource for in-memory files, keyed by path. */
 export function memorySource(files: Readonly<Record<string, string>>): FileSource {
@@ -30,7 +31,7 @@ export function memorySource(files: Readonly<Record<string, string>>): FileSourc
 /** Reads the objects in a text, and expects no errors or warnings. */
 export function objectsOf(text: string): KubernetesObject[] {
   const problems = new Problems();
-  const objects = readManifests(readYaml(text, "f.yaml", problems), problems);
+  const objects = readManifests(readYaml(text, "f.yaml", problems), problems, { products: KNOWN_PRODUCTS });
   expect(problems.list().map(formatProblem)).toEqual([]);
   return objects;
 }
@@ -48,7 +49,7 @@ export function objectOf<Kind extends KubernetesObject["kind"]>(
 /** Returns the errors and warnings about the manifests in a text. */
 export function problemsIn(text: string): readonly Problem[] {
   const problems = new Problems();
-  readManifests(readManifestYaml(text, "f.yaml", problems), problems);
+  readManifests(readManifestYaml(text, "f.yaml", problems), problems, { products: KNOWN_PRODUCTS });
   return problems.list();
 }
 
@@ -79,5 +80,5 @@ export function expectProblems(problems: readonly Problem[], outlines: readonly 
 }
 
 export function readSnapshot(text: string, path: string, problems: Problems): Snapshot {
-  return readSnapshotFiles([path], withTexts(NO_FILES, "", [{ path, text }]), problems);
+  return readSnapshotFiles([path], withTexts(NO_FILES, "", [{ path, text }]), problems, KNOWN_PRODUCTS);
 }

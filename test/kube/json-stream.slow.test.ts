@@ -12,6 +12,7 @@ import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
 import { readSnapshotFiles, readWithRaw } from "../../src/kube/read/snapshot.ts";
 import type { YamlDocument } from "../../src/kube/read/yaml-document.ts";
 import { readManifestYaml } from "../../src/kube/read/yaml-reader.ts";
+import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 import { expectProblems } from "./helpers.ts";
 
 /** Arbitrary strings, including the brackets, quotes and escapes that could confuse a scanner. */
@@ -228,7 +229,9 @@ describe("Errors in streamed JSON", () => {
       reread: (offset: number, length: number) =>
         reread ? new TextDecoder().decode(bytes.subarray(offset, offset + length)) : undefined,
     };
-    readManifests(readJsonStream([bytes], "f.json", problems, options), problems);
+    readManifests(readJsonStream([bytes], "f.json", problems, options), problems, {
+      products: KNOWN_PRODUCTS,
+    });
     return problems.list().map(formatProblem);
   };
   const lineOf = (needle: string, after = ""): number =>
@@ -237,7 +240,7 @@ describe("Errors in streamed JSON", () => {
   it("have the same file, line, column and path as when the file is read at once", () => {
     const whole = new Problems();
     const from: FileSource = { readFile: () => lists, list: () => undefined };
-    readManifests(readDocuments("f.json", from, whole), whole);
+    readManifests(readDocuments("f.json", from, whole), whole, { products: KNOWN_PRODUCTS });
     expect(messages(lists, true)).toEqual(whole.list().map(formatProblem));
     expect(messages(lists, true)).toHaveLength(3);
     expect(messages(lists, true).join("\n")).toContain(
@@ -325,7 +328,9 @@ describe("The kind of a list", () => {
     for (const list of lists) {
       const { documents, problems } = stream(JSON.stringify(list));
       expect(
-        readManifests(documents, problems).map(({ kind, metadata }) => `${kind} ${metadata.name}`),
+        readManifests(documents, problems, { products: KNOWN_PRODUCTS }).map(
+          ({ kind, metadata }) => `${kind} ${metadata.name}`,
+        ),
       ).toEqual(["Pod a", "Pod b"]);
       expect(problems.list().map(formatProblem)).toEqual([]);
     }
@@ -353,21 +358,23 @@ describe("JSON files", () => {
     const from = fileSource(folder);
     const read = (streamedLengthMin: number): [unknown, string[]] => {
       const problems = new Problems();
-      const objects = readManifests(readDocuments("list.json", from, problems, streamedLengthMin), problems);
+      const objects = readManifests(readDocuments("list.json", from, problems, streamedLengthMin), problems, {
+        products: KNOWN_PRODUCTS,
+      });
       return [objects, problems.list().map(formatProblem)];
     };
     expect(read(1)).toEqual(read(1_000_000));
     expect(read(1)[1]).toHaveLength(1);
     const problems = new Problems();
-    expect(readSnapshotFiles(["list.json"], from, problems)).toEqual(
-      readWithRaw(readManifestYaml(pretty, "list.json", problems), problems),
+    expect(readSnapshotFiles(["list.json"], from, problems, KNOWN_PRODUCTS)).toEqual(
+      readWithRaw(readManifestYaml(pretty, "list.json", problems), problems, { products: KNOWN_PRODUCTS }),
     );
   });
 
   it("may contain one object per line", () => {
     writeFileSync(join(folder, "lines.json"), list.items.map((each) => `${JSON.stringify(each)}\n`).join(""));
     const problems = new Problems();
-    const objects = loadManifests(["lines.json"], fileSource(folder), problems);
+    const objects = loadManifests(["lines.json"], fileSource(folder), problems, { products: KNOWN_PRODUCTS });
     expect(objects.map(({ metadata }) => metadata.name)).toEqual(["a", "b", "c"]);
     expect(problems.list().map(formatProblem)).toEqual([expect.stringMatching(/^lines\.json:3:\d+: status/)]);
   });

@@ -3,6 +3,7 @@ import type { Problem } from "../../src/base/problem.ts";
 import { loadManifests, readManifests } from "../../src/kube/read/manifests.ts";
 import { Problems } from "../../src/kube/read/problems.ts";
 import { readYaml } from "../../src/kube/read/yaml-reader.ts";
+import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 import { expectProblems, memorySource, messagesFor, problemsIn } from "./helpers.ts";
 
 /** A typical valid manifest, into which the tests insert errors. */
@@ -193,7 +194,10 @@ describe("Errors in a manifest", () => {
   it("are warnings in a snapshot, except for unknown fields", () => {
     const problems = new Problems();
     const text = DEPLOYMENT.replace("cpu: 500m", "gpu: 1").replace("replicas: 3", "replica: 3");
-    readManifests(readYaml(text, "f.yaml", problems), problems, { isSnapshot: true });
+    readManifests(readYaml(text, "f.yaml", problems), problems, {
+      products: KNOWN_PRODUCTS,
+      isSnapshot: true,
+    });
     expectProblems(problems.list(), [
       "f.yaml:7:12 error spec.replica -> replicas",
       "f.yaml:23:20 warning spec.template.spec.containers[0].resources.requests.gpu -> nvidia.com/gpu",
@@ -204,7 +208,10 @@ describe("Errors in a manifest", () => {
     const problems = new Problems();
     const text = "kind: Pod\nmetadata: { name: a }\nspec: { containers: [{ name: a }] }\n";
     expect(messagesFor(text)).toEqual([]);
-    loadManifests(["f.yaml"], memorySource({ "f.yaml": text }), problems, { toApply: true });
+    loadManifests(["f.yaml"], memorySource({ "f.yaml": text }), problems, {
+      products: KNOWN_PRODUCTS,
+      toApply: true,
+    });
     expectProblems(problems.list(), [
       "f.yaml:1:1 warning apiVersion",
       "f.yaml:3:22 warning spec.containers[0].image",
@@ -297,7 +304,7 @@ describe("Manifest files", () => {
 
   function load(...paths: string[]): { names: string[]; problems: readonly Problem[] } {
     const problems = new Problems();
-    const objects = loadManifests(paths, memorySource(files), problems);
+    const objects = loadManifests(paths, memorySource(files), problems, { products: KNOWN_PRODUCTS });
     return {
       names: objects.map(({ metadata }) => metadata.name),
       problems: problems.list(),

@@ -10,6 +10,7 @@ import { withPodAdditions } from "../../src/kube/rules/snapshot/pod-additions.ts
 import { isWorkload } from "../../src/kube/rules/workload-kinds.ts";
 import { likeRunningPods } from "../../src/placement/what-if.ts";
 import { podRequestsOf, roundedAmount } from "../../src/policies/framework/pod-requests.ts";
+import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 import { container, ownerOf, pod, workload } from "../capacity/snapshots.ts";
 
 const namespace = (metadata: object) => ({
@@ -33,8 +34,9 @@ function web({ labels = {}, annotations = {}, spec = {} }: Partial<Record<string
 /** A check simulates reduced manifests, so these tests do too. */
 function read(items: readonly object[], problems = new Problems()): KubernetesObject[] {
   return readManifests(
-    items.map((item) => generatedDocument("a.yaml", reducedManifest({ ...item }))),
+    items.map((item) => generatedDocument("a.yaml", reducedManifest({ ...item }, KNOWN_PRODUCTS))),
     problems,
+    { products: KNOWN_PRODUCTS },
   );
 }
 

@@ -3,6 +3,7 @@ import type { Problem } from "../../src/base/problem.ts";
 import { readManifests } from "../../src/kube/read/manifests.ts";
 import { Problems } from "../../src/kube/read/problems.ts";
 import { readYaml } from "../../src/kube/read/yaml-reader.ts";
+import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 import { expectProblems } from "./helpers.ts";
 
 function problemsOf(services: readonly string[]): readonly Problem[] {
@@ -10,7 +11,9 @@ function problemsOf(services: readonly string[]): readonly Problem[] {
     (spec, nth) => `apiVersion: v1\nkind: Service\nmetadata: { name: s${nth} }\nspec: ${spec}\n`,
   );
   const problems = new Problems();
-  readManifests(readYaml(text.join("---\n"), "services.yaml", problems), problems);
+  readManifests(readYaml(text.join("---\n"), "services.yaml", problems), problems, {
+    products: KNOWN_PRODUCTS,
+  });
   return problems.list();
 }
 

@@ -1,4 +1,5 @@
 /** Tests the readers of measured use, exported rates and node groups. */
+
 import { describe, expect, it } from "vitest";
 import { readManifests } from "../../src/kube/read/manifests.ts";
 import { NodeGroupReader } from "../../src/kube/read/node-groups.ts";
@@ -6,6 +7,7 @@ import { Problems } from "../../src/kube/read/problems.ts";
 import { readRateSeries } from "../../src/kube/read/rate-series.ts";
 import { readUsage } from "../../src/kube/read/usage.ts";
 import { readYaml } from "../../src/kube/read/yaml-reader.ts";
+import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 
 describe("measured use", () => {
   it.each([
@@ -81,7 +83,7 @@ metadata: { name: t }
 spec: { template: { spec: { instanceType: c6i.xlarge } } }
 `;
   const [problems, nodeGroups] = [new Problems(), new NodeGroupReader()];
-  readManifests(readYaml(text, "c.yaml", problems), problems, { nodeGroups });
+  readManifests(readYaml(text, "c.yaml", problems), problems, { products: KNOWN_PRODUCTS, nodeGroups });
   expect(nodeGroups.finish()).toMatchObject([
     { count: 2, instanceType: "m5.large", taints: [{ key: "special", value: "true", effect: "NoSchedule" }] },
     { count: 4, instanceType: "c6i.xlarge", zones: ["z"] },

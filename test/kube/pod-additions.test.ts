@@ -7,6 +7,7 @@ import { withPodAdditions } from "../../src/kube/rules/snapshot/pod-additions.ts
 import { isWorkload } from "../../src/kube/rules/workload-kinds.ts";
 import { likeRunningPods } from "../../src/placement/what-if.ts";
 import { podRequestsOf, roundedAmount } from "../../src/policies/framework/pod-requests.ts";
+import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 import { loadScenario } from "../../src/scenario/compile/compile.ts";
 import { container, listOf, node, ownerOf, pod, workload } from "../capacity/snapshots.ts";
 import { memory } from "../scenario/support.ts";
@@ -18,7 +19,9 @@ const podOf = (set: string, index: number, spec: object) =>
   pod(`${set}-${index}`, "n", spec, ownerOf("ReplicaSet", set));
 
 function read(items: readonly object[]): KubernetesObject[] {
-  return readManifests([generatedDocument("s.json", JSON.parse(listOf(items)))], new Problems());
+  return readManifests([generatedDocument("s.json", JSON.parse(listOf(items)))], new Problems(), {
+    products: KNOWN_PRODUCTS,
+  });
 }
 
 /** The CPU of each workload's next pod. */

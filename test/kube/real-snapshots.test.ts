@@ -3,12 +3,13 @@ import { Problems } from "../../src/kube/read/problems.ts";
 import { readSnapshotFiles } from "../../src/kube/read/snapshot.ts";
 import { withTexts } from "../../src/kube/read/texts.ts";
 import { isFullyBound } from "../../src/policies/kubernetes/volume-claims.ts";
+import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 
 function read(manifest: object) {
   const problems = new Problems();
   const none = { readFile: () => undefined, list: () => undefined };
   const files = withTexts(none, ".", [{ path: "cluster.json", text: JSON.stringify(manifest) }]);
-  return { objects: readSnapshotFiles(["cluster.json"], files, problems).objects, problems };
+  return { objects: readSnapshotFiles(["cluster.json"], files, problems, KNOWN_PRODUCTS).objects, problems };
 }
 
 describe("the snapshot of a managed cluster", () => {

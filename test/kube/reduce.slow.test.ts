@@ -6,11 +6,12 @@ import { preStopSeconds } from "../../src/kube/api/pods.ts";
 import { FIELDS as API_TYPES } from "../../src/kube/read/api-rules/fields.ts";
 import { readManifests } from "../../src/kube/read/manifests.ts";
 import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
-import { reducedAnnotation } from "../../src/kube/read/reduce/allowed-annotations.ts";
 import * as allowed from "../../src/kube/read/reduce/allowed-fields.ts";
 import { reducedManifest } from "../../src/kube/read/reduce/reduce.ts";
 import { readYaml } from "../../src/kube/read/yaml-reader.ts";
+import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 import { CLOUD_PRODUCTS } from "../../src/scenario/cloud-products.ts";
+import { productFilesOf } from "../architecture/sources.ts";
 
 type Manifest = Readonly<Record<string, unknown>>;
 
@@ -38,13 +39,19 @@ const parsed = (text: string): Manifest[] =>
 function simulated(manifest: Manifest): { objects: unknown; errors: string[]; unmodelled: string[] } {
   const problems = new Problems();
   const document = { file: "f.yaml", data: manifest, positionOf: () => ({ line: 1, column: 1 }) };
-  const text = JSON.stringify(readManifests([document], problems), (key, value: unknown) => {
-    if (key === "preStop" && isMapping(value)) return [value.type, preStopSeconds(value as LifecycleHandler)];
-    if (key === "annotations" && isMapping(value))
-      return Object.entries(value).flatMap(([name, text]) => reducedAnnotation(name, String(text)) ?? []);
-    if (key === "staticCommand") return undefined;
-    return typeof value === "bigint" ? String(value) : value;
-  });
+  const text = JSON.stringify(
+    readManifests([document], problems, { products: KNOWN_PRODUCTS }),
+    (key, value: unknown) => {
+      if (key === "preStop" && isMapping(value))
+        return [value.type, preStopSeconds(value as LifecycleHandler)];
+      if (key === "annotations" && isMapping(value))
+        return Object.entries(value).flatMap(
+          ([name, text]) => KNOWN_PRODUCTS.reducedAnnotation(name, String(text)) ?? [],
+        );
+      if (key === "staticCommand") return undefined;
+      return typeof value === "bigint" ? String(value) : value;
+    },
+  );
   const all = problems.list();
   return {
     objects: JSON.parse(text),
@@ -65,17 +72,27 @@ describe("A reduced manifest", () => {
     for (const manifest of manifests) {
       const original = simulated(manifest);
       if (original.errors.length === 0)
-        expect(simulated(reducedManifest(manifest)), JSON.stringify(manifest.metadata)).toEqual(original);
+        expect(
+          simulated(reducedManifest(manifest, KNOWN_PRODUCTS)),
+          JSON.stringify(manifest.metadata),
+        ).toEqual(original);
     }
   });
 
   it("keeps every field that a reader asks for", () => {
     const isListed = new Set(
-      Object.values(allowed)
+      [...Object.values(allowed), ...Object.values(KNOWN_PRODUCTS.operatorFields)]
+        .filter((table) => typeof table !== "function")
         .flatMap((table) => [...table].flat().flatMap((one) => (typeof one === "string" ? one : [...one])))
         .flatMap((name) => [name, ...name.split(".")]),
     );
-    const asked = filesIn("src/kube/read", /^(kinds|operators)\/.*\.ts$|^unmodelled-fields/)
+    const operators = productFilesOf("products/lists/objects.ts").filter(
+      (path) => !path.endsWith("/objects.ts"),
+    );
+    const asked = [
+      ...filesIn("src/kube/read", /^(kinds|operators)\/.*\.ts$|^unmodelled-fields/),
+      ...operators.map((path) => `src/${path}`),
+    ]
       .flatMap((file) => [
         ...textOf(file).matchAll(/(?:\.at|\.in|\bpick|\blistAt|\bat)\(([^()]*)\)|path: \[(.*?)\]/g),
       ])
@@ -109,7 +126,9 @@ describe("A reduced manifest", () => {
     ].filter((key) => /\/.*\w$/.test(key));
     expect(new Set(keys).size).toBeGreaterThan(40);
     // Node groups become fields of the scenario. The other two are read only while a kustomization is rendered.
-    expect([...new Set(keys)].filter((key) => reducedAnnotation(key, "1") === undefined).sort()).toEqual([
+    expect(
+      [...new Set(keys)].filter((key) => KNOWN_PRODUCTS.reducedAnnotation(key, "1") === undefined).sort(),
+    ).toEqual([
       "cluster.x-k8s.io/cluster-api-autoscaler-node-group-min-size",
       "config.kubernetes.io/local-config",
       "config.kubernetes.io/origin",
@@ -119,7 +138,7 @@ describe("A reduced manifest", () => {
   it("keeps finalizers only while they hold a deleted object", () => {
     const finalizers = ["example.com/backup"];
     const metadataOf = (metadata: Manifest) =>
-      reducedManifest({ apiVersion: "v1", kind: "Pod", metadata }).metadata;
+      reducedManifest({ apiVersion: "v1", kind: "Pod", metadata }, KNOWN_PRODUCTS).metadata;
     expect(metadataOf({ name: "a", finalizers })).toEqual({ name: "a" });
     expect(metadataOf({ finalizers, deletionTimestamp: "2026-03-02T08:00:00Z" })).toMatchObject({
       finalizers,
@@ -144,7 +163,9 @@ describe("A reduced manifest", () => {
     };
     const kinds = [...types].filter(([, fields]) => fields.some(([name]) => name === "metadata"));
     const roots = kinds.filter(([, fields]) => fields.some(([name]) => name === "kind"));
-    const text = JSON.stringify(roots.map(([kind]) => reducedManifest(filled(kind, kind) as Manifest)));
+    const text = JSON.stringify(
+      roots.map(([kind]) => reducedManifest(filled(kind, kind) as Manifest, KNOWN_PRODUCTS)),
+    );
     const kept = [...text.matchAll(/<(.*?)>/g)].map(([, field = ""]) => field);
     // Types, and the names of objects and of their parts.
     const isName = /\.(apiVersion|apiGroup|kind|type|operator|uid|name|namespace|\w+Name)$/;
@@ -190,7 +211,7 @@ describe("A reduced manifest", () => {
     const [pod = {}] = parsed(
       `{kind: Pod, metadata: {}, spec: {containers: [{lifecycle: {preStop: ${hook}}}]}}`,
     );
-    expect(reducedManifest(pod).spec).toEqual({ containers: [{ lifecycle: { preStop } }] });
+    expect(reducedManifest(pod, KNOWN_PRODUCTS).spec).toEqual({ containers: [{ lifecycle: { preStop } }] });
   });
 
   it("routes like an Ingress whose actions and redirects hold credentials", () => {
@@ -221,8 +242,8 @@ describe("A reduced manifest", () => {
       metadata: { name: "x", annotations },
       spec: { rules: [{ http: { paths } }] },
     };
-    expect(JSON.stringify(reducedManifest(ingress))).not.toContain("hunter2");
-    expect(simulated(reducedManifest(ingress))).toEqual(simulated(ingress));
+    expect(JSON.stringify(reducedManifest(ingress, KNOWN_PRODUCTS))).not.toContain("hunter2");
+    expect(simulated(reducedManifest(ingress, KNOWN_PRODUCTS))).toEqual(simulated(ingress));
     expect(simulated(ingress)).toMatchObject({ errors: [], objects: [{ rules: { length: 3 } }] });
   });
 });

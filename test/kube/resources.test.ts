@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { type Kubectl, takeSnapshot } from "../../src/experiments/import/take-snapshot.ts";
 import { modelledResources } from "../../src/kube/read/resources.ts";
+import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 
 /** The names that API servers give these resources. A new reader's name has to be looked up and added. */
 const OPTIONAL_RESOURCES: Readonly<Record<string, string>> = {
@@ -65,7 +66,7 @@ describe("a snapshot", () => {
     const expected = Object.entries(OPTIONAL_RESOURCES).flatMap(([group, plurals]) =>
       plurals.split(" ").map((plural) => `${plural}.${group}`),
     );
-    const asked = modelledResources()
+    const asked = modelledResources(KNOWN_PRODUCTS)
       .filter(({ isStandard }) => !isStandard)
       .map(({ plural, group }) => `${plural}.${group}`);
     expect(asked.sort()).toEqual(expected.sort());

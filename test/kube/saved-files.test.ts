@@ -1,10 +1,12 @@
 /** Tests tables, YAML and lists in the forms in which spreadsheets, people and the API server write them. */
+
 import { describe, expect, it } from "vitest";
 import { readCsv } from "../../src/kube/read/csv.ts";
 import { readManifests } from "../../src/kube/read/manifests.ts";
 import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
 import { readYaml } from "../../src/kube/read/yaml-reader.ts";
 import { readTasks, TASKS_HEADER } from "../../src/kube/traces/tasks.ts";
+import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 
 /** Returns what `read` returns, or its messages if it reports any. */
 function outcomeOf(read: (problems: Problems) => unknown): unknown {
@@ -92,6 +94,10 @@ describe("a typed list", () => {
     ],
     ["{ apiVersion: v1, kind: PodList, items: null }", []],
   ])("gives its kind to items that are not simulated (%#)", (text, expected) => {
-    expect(outcomeOf((problems) => readManifests(readYaml(text, "f", problems), problems))).toEqual(expected);
+    expect(
+      outcomeOf((problems) =>
+        readManifests(readYaml(text, "f", problems), problems, { products: KNOWN_PRODUCTS }),
+      ),
+    ).toEqual(expected);
   });
 });

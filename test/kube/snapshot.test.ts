@@ -9,6 +9,7 @@ import {
   unlabelledNodeCount,
 } from "../../src/kube/read/snapshot.ts";
 import { readYaml } from "../../src/kube/read/yaml-reader.ts";
+import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 import { expectProblems, objectsOf, readSnapshot } from "./helpers.ts";
 
 /** Shortened output of `kubectl get nodes,pods,deployments,replicasets,configmaps,namespaces -A -o yaml`. */
@@ -221,7 +222,7 @@ describe("A snapshot", () => {
   });
 
   it("is rendered as manifests without owned pods or server-side fields", () => {
-    const files = reducedSnapshot(snapshot).flatMap(renderManifests);
+    const files = reducedSnapshot(snapshot, KNOWN_PRODUCTS).flatMap(renderManifests);
     expect(files.map(({ path }) => path)).toEqual(["nodes.yaml", "deployments.yaml", "pods.yaml"]);
     const text = files.map((file) => file.text).join("---\n");
     expect(text).not.toMatch(/managedFields|resourceVersion|last-applied|revision|replicas: 1\n.*status/);
@@ -238,7 +239,7 @@ describe("A snapshot", () => {
   });
 
   it("keeps owned pods on their nodes if requested", () => {
-    const text = reducedSnapshot(snapshot, { owned: true })
+    const text = reducedSnapshot(snapshot, KNOWN_PRODUCTS, { owned: true })
       .flatMap(renderManifests)
       .map((file) => file.text)
       .join("---\n");
@@ -262,7 +263,7 @@ describe("A snapshot", () => {
       "apiVersion: batch/v1\nkind: Job\nmetadata: {name: backup}\n" +
       "spec: {template: {spec: {restartPolicy: Never, containers: [{name: c}]}}}\n" +
       'status: {succeeded: 1, startTime: "2026-01-01T00:00:00Z", conditions: [{type: Complete, status: "True"}]}\n';
-    const [file] = reducedSnapshot(read(text).snapshot).flatMap(renderManifests);
+    const [file] = reducedSnapshot(read(text).snapshot, KNOWN_PRODUCTS).flatMap(renderManifests);
     const again = read(file?.text ?? "").snapshot.objects[0];
     expect(again).toMatchObject({ kind: "Job", status: { finished: "Complete", succeeded: 1, failed: 0 } });
   });
@@ -281,7 +282,7 @@ describe("A snapshot", () => {
         },
       ],
     });
-    const [file] = reducedSnapshot(read(text).snapshot).flatMap(renderManifests);
+    const [file] = reducedSnapshot(read(text).snapshot, KNOWN_PRODUCTS).flatMap(renderManifests);
     expect(file?.text).toMatch(/^# Do not deploy.*\napiVersion: apps\/v1\nkind: Deployment\n/);
   });
 

@@ -5,6 +5,7 @@ import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
 import { assumedStorage, describeMissing, missingStorage } from "../../src/kube/read/storage.ts";
 import { writeYaml } from "../../src/kube/read/yaml.ts";
 import { readYaml } from "../../src/kube/read/yaml-reader.ts";
+import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 import { expectProblems, memorySource, messagesFor, objectsOf, problemsIn } from "./helpers.ts";
 
 const POD = "{metadata: {labels: {app: a}}, spec: {containers: [{name: c}]}}";
@@ -15,7 +16,7 @@ function load(
   path = "",
 ): { names: string[]; problems: readonly Problem[] } {
   const problems = new Problems();
-  const objects = loadManifests([path], memorySource(files), problems);
+  const objects = loadManifests([path], memorySource(files), problems, { products: KNOWN_PRODUCTS });
   return {
     names: objects.map(({ kind, metadata }) => `${kind} ${metadata.name}`),
     problems: problems.list(),
@@ -90,7 +91,9 @@ describe("The target of an autoscaler", () => {
       `spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: a}, ${range}}\n` +
       `---\napiVersion: apps/v1\nkind: Deployment\n${OWNER}${written}}\n`;
     const problems = new Problems();
-    const objects = loadManifests(["f.yaml"], memorySource({ "f.yaml": text }), problems);
+    const objects = loadManifests(["f.yaml"], memorySource({ "f.yaml": text }), problems, {
+      products: KNOWN_PRODUCTS,
+    });
     expect(problems.list().map(formatProblem)).toEqual([]);
     const target = objects.find((object) => object.kind === "Deployment");
     return target?.replicas;
@@ -115,7 +118,7 @@ describe("The manifests in a folder", () => {
     };
     expect(load(files)).toEqual({ names: ["Namespace shop", "Pod p"], problems: [] });
     const problems = new Problems();
-    const [shop] = loadManifests([""], memorySource(files), problems);
+    const [shop] = loadManifests([""], memorySource(files), problems, { products: KNOWN_PRODUCTS });
     expect(shop?.metadata.labels).toEqual({ a: "c" });
   });
 

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { parseQuantity } from "../../src/base/units/quantity.ts";
 import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
 import { reducedSnapshot, renderManifests } from "../../src/kube/read/snapshot.ts";
+import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 import { objectOf, problemsIn, readSnapshot } from "./helpers.ts";
 
 const GI = parseQuantity("1Gi") ?? -1n;
@@ -247,7 +248,9 @@ items:
   - {apiVersion: v1, kind: PersistentVolume, metadata: {name: v}, spec: {accessModes: [ReadWriteOnce]}, status: {phase: Released}}
   - {apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: c}, provisioner: p}`;
     const problems = new Problems();
-    const files = reducedSnapshot(readSnapshot(text, "s.yaml", problems)).flatMap(renderManifests);
+    const files = reducedSnapshot(readSnapshot(text, "s.yaml", problems), KNOWN_PRODUCTS).flatMap(
+      renderManifests,
+    );
     expect(files.map(({ path }) => path)).toEqual([
       "persistent-volume-claims.yaml",
       "persistent-volumes.yaml",

@@ -1,4 +1,5 @@
 /** The copies of earlier releases lack `dnsPolicy`, and new copies find Services if their originals do. */
+
 import { describe, expect, it } from "vitest";
 import { ANNOTATION_SNAPSHOT_TEMPLATE } from "../../src/kube/api/well-known.ts";
 import type { FileSource } from "../../src/kube/read/files.ts";
@@ -10,6 +11,7 @@ import { templateStamp } from "../../src/kube/read/template-stamp.ts";
 import { writeYaml } from "../../src/kube/read/yaml.ts";
 import { readManifestYaml } from "../../src/kube/read/yaml-reader.ts";
 import { isWorkload } from "../../src/kube/rules/workload-kinds.ts";
+import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 import { reducedCopy } from "../../src/scenario/init/piped.ts";
 import { compiledOf } from "../cluster/scenarios.ts";
 import { app } from "../outages/company.ts";
@@ -17,7 +19,8 @@ import { app } from "../outages/company.ts";
 const HOST = { hostNetwork: true };
 const web = (pod: object) => app("web", 1, { pod })[0] as { spec: { template: object } };
 const documentsOf = (text: string) => readManifestYaml(text, "web.yaml", new Problems());
-const workloadIn = (text: string) => readManifests(documentsOf(text), new Problems()).find(isWorkload);
+const workloadIn = (text: string) =>
+  readManifests(documentsOf(text), new Problems(), { products: KNOWN_PRODUCTS }).find(isWorkload);
 const specIn = (text: string) => workloadIn(text)?.template.spec;
 
 describe("an earlier copy of a pod with hostNetwork", () => {
@@ -41,7 +44,9 @@ describe("an earlier copy of a pod with hostNetwork", () => {
   it("has it in JSON that is streamed", () => {
     const from = { readChunks: () => [new TextEncoder().encode(json)] } as unknown as FileSource;
     const documents = readDocuments("web.json", from, new Problems(), 1);
-    const workloads = readManifests(documents, new Problems()).filter(isWorkload);
+    const workloads = readManifests(documents, new Problems(), { products: KNOWN_PRODUCTS }).filter(
+      isWorkload,
+    );
     expect(workloads.map(({ template }) => template.spec.resolver)).toEqual([undefined]);
   });
 

@@ -1,9 +1,11 @@
 /** Tests what the manifests say about the path from clients to a Service: routes, policies and cloud load balancers. */
+
 import { describe, expect, it } from "vitest";
 import { unconditional } from "../../src/base/assumption.ts";
 import { readManifests } from "../../src/kube/read/manifests.ts";
 import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
 import { readYaml } from "../../src/kube/read/yaml-reader.ts";
+import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 import { loadScenario } from "../../src/scenario/compile/compile.ts";
 import { clusterFacts } from "../../src/scenario/init/facts.ts";
 import { entryPointsPart } from "../../src/scenario/init/parts/entry-points.ts";
@@ -263,7 +265,9 @@ describe("a cloud load balancer", () => {
 describe("init", () => {
   function kindsFor(texts: readonly string[]): unknown {
     const problems = new Problems();
-    const objects = readManifests(readYaml(texts.join("\n---\n"), "m.yaml", problems), problems);
+    const objects = readManifests(readYaml(texts.join("\n---\n"), "m.yaml", problems), problems, {
+      products: KNOWN_PRODUCTS,
+    });
     return entryPointsPart({ ...clusterFacts({ objects }), zones: ["a"] }).spec?.network;
   }
   const controller = app("proxy", { service: "type: LoadBalancer" }).map((text) =>

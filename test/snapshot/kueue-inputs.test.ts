@@ -1,9 +1,11 @@
 /** Tests which objects and fields Kueue's admission takes into account, and the warnings about the others. */
+
 import { describe, expect, it } from "vitest";
 import { readManifests } from "../../src/kube/read/manifests.ts";
 import { Problems } from "../../src/kube/read/problems.ts";
 import { admitWorkloads } from "../../src/placement/queues.ts";
 import { incompleteKueueWarnings } from "../../src/policies/kueue/warnings.ts";
+import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 import { configuration, flavor, job, KUEUE, queue, template } from "../cluster/queues/support.ts";
 import { type Json, objectsOf } from "./support.ts";
 
@@ -121,7 +123,7 @@ describe("warnings", () => {
       data,
       positionOf: () => ({ line: 1, column: 1 }),
     }));
-    const objects = readManifests(documents, problems);
+    const objects = readManifests(documents, problems, { products: KNOWN_PRODUCTS });
     return [...problems.list().map(({ message }) => message), ...incompleteKueueWarnings(objects)].join("\n");
   };
 

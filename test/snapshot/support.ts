@@ -3,6 +3,7 @@ import { readManifests } from "../../src/kube/read/manifests.ts";
 import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
 import { type ClusterOptions, PlacementCluster } from "../../src/placement/cluster.ts";
 import { defaultProfile } from "../../src/policies/profiles.ts";
+import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 
 export type Json = Readonly<Record<string, unknown>>;
 
@@ -14,7 +15,7 @@ export function objectsOf(items: readonly Json[], ignoredPaths?: RegExp): Kubern
   const problems = new Problems();
   const data = { apiVersion: "v1", kind: "List", items };
   const document = { file: "snapshot.json", data, positionOf: () => ({ line: 1, column: 1 }) };
-  const objects = readManifests([document], problems, { isSnapshot: true });
+  const objects = readManifests([document], problems, { products: KNOWN_PRODUCTS, isSnapshot: true });
   const errors = problems
     .list()
     .filter(({ severity, path }) => severity === "error" && ignoredPaths?.test(path) !== true);

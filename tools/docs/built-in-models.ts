@@ -1,11 +1,12 @@
 /** Generates the tables of docs/reference/built-in-models.md from the registries that the simulation uses. */
+
 import { present } from "../../src/base/assert.ts";
 import { durationText } from "../../src/base/units/duration-text.ts";
 import { MILLISECOND } from "../../src/base/units/time.ts";
 import { CONTAINER_NETWORKS } from "../../src/cluster/container-network/rules/cni/registry.ts";
 import type { Convergence, Ipam } from "../../src/cluster/container-network/rules/cni/types.ts";
 import { type NodeRepair, type NodeUpgrade, PROVIDERS, type Timer } from "../../src/kube/providers/table.ts";
-import { OPERATORS } from "../../src/kube/read/operators/registry.ts";
+import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 import { BUILT_IN_PROFILES } from "../../src/scenario/applications/registry.ts";
 import { CLOUD_PRODUCTS, type ProductCheck } from "../../src/scenario/cloud-products.ts";
 import { EXTERNAL_PRESETS } from "../../src/scenario/external/presets.ts";
@@ -166,7 +167,11 @@ function ipamText(ipam: Ipam): string {
 }
 
 function customResourceTable(): string {
-  const rows = OPERATORS.map(({ kind, group, assumes = "" }) => [code(kind), code(group), escaped(assumes)]);
+  const rows = KNOWN_PRODUCTS.operators.map(({ kind, group, assumes = "" }) => [
+    code(kind),
+    code(group),
+    escaped(assumes),
+  ]);
   return markdownTable(["Kind", "API group", "Assumes that"], rows);
 }
 

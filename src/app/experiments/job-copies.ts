@@ -1,4 +1,5 @@
 /** Leaves out of a job's files what its experiment does not read. `read-parts.ts` explains the search. */
+
 import { resolve } from "node:path";
 import { present } from "../../base/assert.ts";
 import { maskedTable, maskedYaml } from "../../experiments/execution/job/masked-files.ts";
@@ -16,6 +17,7 @@ import { reducedModel } from "../../kube/read/reduce/reduce-model.ts";
 import { tableText } from "../../kube/read/table-file.ts";
 import { isWorkbook } from "../../kube/read/workbooks.ts";
 import { readFullYaml } from "../../kube/read/yaml.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { sourcedInputsOf } from "../../report/print/inputs.ts";
 import { questionOf } from "../../scenario/question.ts";
 import { parseScenario, type ScenarioFile } from "../../scenario/scenario.ts";
@@ -81,7 +83,7 @@ function compilationOf(
   if (valid === undefined) return undefined;
   return [
     // A user's policy can read every annotation and command.
-    policyFiles(valid.compiled).length > 0 ? valid : reducedModel(valid),
+    policyFiles(valid.compiled).length > 0 ? valid : reducedModel(valid, KNOWN_PRODUCTS),
     problems.list().map(({ column: _, ...problem }) => problem),
     sourcedInputsOf(opened, valid.compiled.model),
   ];

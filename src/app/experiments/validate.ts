@@ -20,6 +20,7 @@ import { readYaml } from "../../kube/read/yaml-reader.ts";
 import { loadPolicy, PolicyFileError } from "../../policies/load.ts";
 import { POLICY_EXTENSIONS } from "../../policies/policy-files.ts";
 import { isFreeName, POLICY_REGISTRY } from "../../policies/registry.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { loadScenario } from "../../scenario/compile/compile.ts";
 import { loadEtcdStudy } from "../../scenario/etcd-study/etcd-study.ts";
 import { parseScenario } from "../../scenario/scenario.ts";
@@ -73,7 +74,7 @@ async function check(file: string, options: ValidateOptions, from: FileSource): 
       return checkConfiguration(file, options, from);
     case "manifests": {
       const problems = new Problems();
-      const objects = loadManifests([file], from, problems, { toApply: true });
+      const objects = loadManifests([file], from, problems, { products: KNOWN_PRODUCTS, toApply: true });
       const text = from.list(file) === undefined ? from.readFile(file) : undefined;
       const isEmpty =
         text !== undefined && !problems.hasErrors && readYaml(text, file, new Problems()).length === 0;

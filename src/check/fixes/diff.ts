@@ -2,11 +2,13 @@
  * Shows the edits of `--fix` as a unified diff. The rest of a manifest can hold credentials, so the diff has no context
  * lines, and a changed line shows only the words of the fields that are simulated.
  */
+
 import { structuredPatch } from "diff";
 import { decodeText } from "../../base/units/text.ts";
 import { Problems } from "../../kube/read/problems.ts";
 import { reducedManifest } from "../../kube/read/reduce/reduce.ts";
 import { readManifestYaml } from "../../kube/read/yaml-reader.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { WORD, wordsOf } from "../../remedies/manifests/credentials.ts";
 import { WrittenObjects } from "../../remedies/manifests/edits.ts";
 import type { EditedFile } from "../../remedies/manifests/in-place.ts";
@@ -43,7 +45,7 @@ function diffLines({ path, original, bytes, isNew, shown = [] }: EditedFile): st
 
 function simulatedWords(text: string): string[] {
   const objects = new WrittenObjects(readManifestYaml(text, "", new Problems())).all();
-  return objects.flatMap(({ manifest }) => wordsOf(reducedManifest(manifest)));
+  return objects.flatMap(({ manifest }) => wordsOf(reducedManifest(manifest, KNOWN_PRODUCTS)));
 }
 
 /** A comment is not read, so it has no allowed words of its own. */

@@ -2,6 +2,7 @@
  * Simulates variations of one scenario. A finding's replay has the same fields and manifests as its run, so
  * `seatrial run` gives the same result.
  */
+
 import { fail, present } from "../../base/assert.ts";
 import type { PodRow, Replication } from "../../base/metrics/replication.ts";
 import { sortTexts } from "../../base/units/lists.ts";
@@ -17,6 +18,7 @@ import { generatedDocument } from "../../kube/read/yaml-document.ts";
 import type { PodLayout } from "../../placement/sampling/placer.ts";
 import { type RepeatedStart, repeatedStart } from "../../placement/sampling/repeated-start.ts";
 import { registryWith } from "../../policies/registry.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { type CompileOverrides, compile } from "../../scenario/compile/compile.ts";
 import { validateFields } from "../../scenario/init/fields.ts";
 import { mergedFields } from "../../scenario/init/part.ts";
@@ -60,8 +62,8 @@ export class Simulator {
     const documents = sortTexts([...byName.keys()]).flatMap((file) =>
       (byName.get(file) ?? []).map((data) => generatedDocument(file, data)),
     );
-    const configuration = new PodConfiguration();
-    const objects = readManifests(documents, problems, { configuration });
+    const configuration = new PodConfiguration(KNOWN_PRODUCTS);
+    const objects = readManifests(documents, problems, { products: KNOWN_PRODUCTS, configuration });
     this.#overrides = { objects, configuration, omitsFacts: true };
     if (problems.hasErrors) failWith(problems);
   }

@@ -2,6 +2,7 @@
  * Reads a cluster's events and a later snapshot as changes of nodes and pods. Only names, UIDs and times are kept,
  * because a message or a pod's specification can hold a credential.
  */
+
 import { listAt, valueAt } from "../../base/units/plain-data.ts";
 import { MILLISECOND, type Micros, parseCompactDuration, SECOND } from "../../base/units/time.ts";
 import { flagValue } from "../../kube/read/command-flags.ts";
@@ -10,6 +11,7 @@ import type { FileSource } from "../../kube/read/files.ts";
 import { readDocuments } from "../../kube/read/json-documents.ts";
 import type { Problems } from "../../kube/read/problems.ts";
 import { readSnapshotFiles } from "../../kube/read/snapshot.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import type { Moment, PodChange, PodTransition } from "../pod-histories.ts";
 
 export interface NodeTransition extends Moment {
@@ -154,7 +156,7 @@ function momentsOf(event: Field, message: string, source: string): Moment[] {
 
 export function readLaterSnapshot(file: string, from: FileSource, problems: Problems): Evidence {
   const { errorCount } = problems;
-  const { objects, raw } = readSnapshotFiles([file], from, problems);
+  const { objects, raw } = readSnapshotFiles([file], from, problems, KNOWN_PRODUCTS);
   const ofKind = (kind: string) => raw.filter((_, index) => objects[index]?.kind === kind);
   const nodes = ofKind("Node").flatMap((node) => nodeTransitions(node, file));
   const pods = ofKind("Pod").flatMap((pod) => podTransitions(pod, file));

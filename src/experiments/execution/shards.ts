@@ -4,9 +4,11 @@
  * write the results, and each further record is one run. A shard of a Study holds result tables instead of
  * `runs.bin`.
  */
+
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { reducedModel } from "../../kube/read/reduce/reduce-model.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { writeTables } from "../results/csv.ts";
 import type { ResultsFolder } from "../results/results-folder.ts";
 import { type RunRecord, recordOf, runOf } from "../runner/journal.ts";
@@ -29,7 +31,10 @@ export function writeShard<Result>(
   failed: readonly RunError[],
 ): string[] {
   function* records(): Iterable<Uint8Array> {
-    yield encodeRecord({ setup: reducedModel(setup), runCount: runs.length } satisfies FirstRecord<unknown>);
+    yield encodeRecord({
+      setup: reducedModel(setup, KNOWN_PRODUCTS),
+      runCount: runs.length,
+    } satisfies FirstRecord<unknown>);
     for (const run of runs) yield encodeRecord(recordOf(run));
   }
   const manifest = (files: readonly string[]): object => ({

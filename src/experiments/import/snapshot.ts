@@ -4,6 +4,7 @@ import { basename } from "node:path";
 import { formatDuration, type Micros } from "../../base/units/time.ts";
 import { Problems } from "../../kube/read/problems.ts";
 import { readSnapshotFiles, unlabelledNodeCount } from "../../kube/read/snapshot.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { type ClusterFacts, warmUpFor } from "../../scenario/init/facts.ts";
 import type { Contribution } from "../../scenario/init/part.ts";
 import { MANIFESTS_FOLDER, snapshotFiles } from "../../scenario/init/snapshot.ts";
@@ -25,7 +26,7 @@ export function importSnapshot(
   warn: Warn,
 ): ImportedScenario {
   const problems = new Problems();
-  const snapshot = readSnapshotFiles(files, userFiles(), problems);
+  const snapshot = readSnapshotFiles(files, userFiles(), problems, KNOWN_PRODUCTS);
   if (!problems.hasErrors && !snapshot.objects.some(({ kind }) => kind === "Node")) {
     problems.addFileError(files.join(" "), "expected Node objects (kubectl get nodes,… -A -o yaml)");
   }

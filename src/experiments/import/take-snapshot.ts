@@ -3,10 +3,12 @@
  * `kubectl get`, and asks only for the kinds that have a reader, so it never reads a Secret. Operators' custom
  * resources are reduced to the fields that are simulated.
  */
+
 import { closeSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { reducedCustomResource } from "../../kube/read/reduce/reduce.ts";
 import { type ApiResource, modelledResources } from "../../kube/read/resources.ts";
 import { SNAPSHOT_START } from "../../kube/read/saved-snapshot.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { BadInput } from "../input/bad-input.ts";
 import { refuseToOverwrite } from "../input/files.ts";
 import { openPartial, partialPath } from "../results/write-together.ts";
@@ -72,7 +74,7 @@ async function readResources(
   const counts = new Map<string, number>();
   const skipped: TakenSnapshot["skipped"][number][] = [];
   const scope = namespace === undefined ? "--all-namespaces" : `--namespace=${namespace}`;
-  for (const resource of modelledResources()) {
+  for (const resource of modelledResources(KNOWN_PRODUCTS)) {
     const { kind, plural, isStandard, isForOperator } = resource;
     const skip = (reason: "not served" | "forbidden"): void => {
       if (isStandard || reason === "forbidden")
@@ -83,7 +85,9 @@ async function readResources(
       continue;
     }
     onResource?.(plural);
-    const items = new ListItems((item) => onItem(isForOperator ? reducedCustomResource(item) : item));
+    const items = new ListItems((item) =>
+      onItem(isForOperator ? reducedCustomResource(item, KNOWN_PRODUCTS) : item),
+    );
     const args = ["get", fullName(resource), scope, "--output=json"];
     const { ok, stderr } = await kubectl(args, (line) => items.add(line));
     // Several API groups have a kind of the same name, such as Job.

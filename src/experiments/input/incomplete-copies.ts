@@ -8,10 +8,12 @@
  * For example, kubeadm's ConfigMap says that every kubelet uses the API server of one node. A copy lacks that text, and its
  * kubelets would use any API server.
  */
+
 import { isDeepEqual } from "../../base/units/plain-data.ts";
 import { Problems } from "../../kube/read/problems.ts";
 import { reducedModel } from "../../kube/read/reduce/reduce-model.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { SCENARIO_API_VERSION } from "../../scenario/api-version.ts";
 import type { Scenario, ScenarioSpec } from "../../scenario/schema/scenario.ts";
 import type { PortableScenario } from "../results/portable-scenario.ts";
@@ -70,5 +72,6 @@ export function comparableModel(opened: OpenedScenario): unknown {
       objects: Object.fromEntries(Map.groupBy(model.objects, subjectOf)),
       applications: Object.fromEntries(Map.groupBy(applications, ({ name }) => name)),
     },
+    KNOWN_PRODUCTS,
   );
 }

@@ -7,6 +7,7 @@ import { readDocuments } from "../../kube/read/json-documents.ts";
 import { Problems } from "../../kube/read/problems.ts";
 import { readWithRaw, type Snapshot } from "../../kube/read/snapshot.ts";
 import { generatedDocument, type YamlDocument } from "../../kube/read/yaml-document.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { hasOwnObjects } from "../../scenario/compile/cluster-specs.ts";
 import { pathBeside } from "../../scenario/paths.ts";
 import {
@@ -43,7 +44,7 @@ export function writtenSnapshot(
     typeof input === "string" ? [...readDocuments(input, from, problems)] : input.documents,
   );
   const inline = objects.map((data) => generatedDocument(parsed.file, data));
-  return readWithRaw([...documents, ...inline], problems, { listsOmissions: true });
+  return readWithRaw([...documents, ...inline], problems, { products: KNOWN_PRODUCTS, listsOmissions: true });
 }
 
 /** Returns the distinct files and renderings that entries of `workload.manifests` name, in order. */

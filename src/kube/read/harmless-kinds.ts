@@ -1,7 +1,7 @@
 /**
  * The kinds that cannot change where pods run or whether requests succeed in a simulation: permissions,
  * configuration, certificates, monitoring rules and records that controllers derive from other objects.
- * Nothing is known about a kind that is not listed, so it gets a warning.
+ * A product lists its own in src/products. Nothing is known about any other kind, so it gets a warning.
  */
 
 /** The kinds by API group. `*` stands for every kind of the group. */
@@ -40,7 +40,6 @@ const HARMLESS: Readonly<Record<string, string>> = {
   "eks.amazonaws.com": "NodeClass",
   "security.openshift.io": "SecurityContextConstraints",
   "kafka.strimzi.io": "KafkaUser",
-  "postgresql.cnpg.io": "Backup ScheduledBackup Database ImageCatalog ClusterImageCatalog",
   "rabbitmq.com": "Binding Exchange Permission User Vhost",
   "keda.sh": "TriggerAuthentication ClusterTriggerAuthentication",
   "argoproj.io": "AnalysisTemplate ClusterAnalysisTemplate AppProject",

@@ -2,10 +2,12 @@
  * Collects the objects and fields that are not simulated, and turns them into few warnings. Whatever may change the results
  * gets one warning, at its first occurrence. The objects of harmless kinds are counted in a single warning.
  */
+
 import type { Omission, OmissionType, Problem } from "../../base/problem.ts";
 import type { Field } from "./field.ts";
 import { omissionAt, passesStrict, topicOf } from "./omissions.ts";
 import { formatProblem, type Problems } from "./problems.ts";
+import type { KnownProducts } from "./products.ts";
 import type { ReadOptions } from "./read-options.ts";
 import { effectOf } from "./unmodelled.ts";
 
@@ -25,6 +27,7 @@ export class IgnoredObjects {
   /** Whether the scenario lists no call between workloads. */
   readonly withoutCalls: boolean;
   readonly #listsOmissions: boolean;
+  readonly #products: KnownProducts;
   /** What may change the results, by the message of its warning. */
   readonly #effects = new Map<string, Occurrences>();
   /** The first field of each message. */
@@ -33,15 +36,21 @@ export class IgnoredObjects {
   readonly #harmlessCounts = new Map<string, number>();
   readonly #harmlessFiles = new Set<string>();
 
-  constructor({ schedulingOnly = false, withoutCalls = false, listsOmissions = false }: ReadOptions) {
+  constructor({
+    products,
+    schedulingOnly = false,
+    withoutCalls = false,
+    listsOmissions = false,
+  }: ReadOptions) {
     this.schedulingOnly = schedulingOnly;
     this.withoutCalls = withoutCalls;
     this.#listsOmissions = listsOmissions;
+    this.#products = products;
   }
 
   /** Returns true, and records a warning, if ignoring the object changes the results. */
   changesResults(object: Field, kind: string): boolean {
-    const effect = this.schedulingOnly ? undefined : effectOf(object, kind);
+    const effect = this.schedulingOnly ? undefined : effectOf(object, kind, this.#products);
     if (effect === undefined) return false;
     this.note(
       object.at("kind"),

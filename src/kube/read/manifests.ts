@@ -24,6 +24,7 @@ import { hasDurationAnnotation } from "./kinds/cron-job.ts";
 import { hasLonghornSettings, longhornSettingsIn } from "./longhorn-settings.ts";
 import { checkNodePorts } from "./node-ports.ts";
 import { CustomResources, type ObjectStore, type ReadObject } from "./operators/custom-resources.ts";
+import type { Mapping } from "./operators/manifest.ts";
 import { checkPodLimits } from "./pod-limits.ts";
 import { Problems } from "./problems.ts";
 import { unmodelledQueueFields } from "./queue-labels.ts";
@@ -46,7 +47,7 @@ export function loadManifests(
   paths: readonly string[],
   from: FileSource,
   problems: Problems,
-  options: ReadOptions = {},
+  options: ReadOptions,
 ): KubernetesObject[] {
   const reader = new ManifestReader(problems, options);
   for (const file of deployedFiles(paths, from, problems)) reader.add(readDocuments(file, from, problems));
@@ -57,7 +58,7 @@ export function loadManifests(
 export function readManifests(
   documents: Iterable<YamlDocument>,
   problems: Problems,
-  options: ReadOptions = {},
+  options: ReadOptions,
 ): KubernetesObject[] {
   const reader = new ManifestReader(problems, options);
   reader.add(documents);
@@ -73,12 +74,15 @@ class ManifestReader {
   readonly #nameless: ReadObject[] = [];
   readonly #ignored: IgnoredObjects;
   readonly #gated = new GatedFeatures();
-  readonly #customResources = new CustomResources();
+  readonly #customResources: CustomResources;
+  /** Returns what a message may quote of a manifest. */
+  readonly #reduced = (manifest: Mapping): Mapping => reducedManifest(manifest, this.#options.products);
 
-  constructor(problems: Problems, options: ReadOptions = {}) {
+  constructor(problems: Problems, options: ReadOptions) {
     this.#problems = problems;
     this.#options = options;
     this.#ignored = new IgnoredObjects(options);
+    this.#customResources = new CustomResources(options.products);
   }
 
   add(documents: Iterable<YamlDocument>): void {
@@ -197,7 +201,7 @@ class ManifestReader {
     }
     for (const [field, message] of unmodelledQueueFields(object, kind)) this.#noteBatchField(field, message);
     const batchKind = batchKindOf(object, kind);
-    if (batchKind !== undefined) this.#readBatchKind(object.quotingOnly(reducedManifest), batchKind);
+    if (batchKind !== undefined) this.#readBatchKind(object.quotingOnly(this.#reduced), batchKind);
     else if (isModelled(kind, object.at("apiVersion"))) this.#read(object, kind);
     else this.#ignore(object, kind);
   }
@@ -218,7 +222,7 @@ class ManifestReader {
    * is validated but then ignored, because its simulated Jobs would never finish.
    */
   #read(manifest: Field, kind: KubernetesObject["kind"]): void {
-    const object = manifest.quotingOnly(reducedManifest);
+    const object = manifest.quotingOnly(this.#reduced);
     const { isSnapshot = false, toApply = false } = this.#options;
     const rules = { isSnapshot, toApply };
     const transient = this.#ignored.schedulingOnly ? undefined : transientKindOf(object, kind);
@@ -252,7 +256,7 @@ class ManifestReader {
     }
     if (reportKindTypo(object, kind) || this.#options.nodeGroups?.add(object, kind) === true) return;
     if (this.#options.configuration?.addResource(kind, object) === true) return;
-    if (this.#customResources.add(object.quotingOnly(reducedManifest), kind)) return;
+    if (this.#customResources.add(object.quotingOnly(this.#reduced), kind)) return;
     if (kind === "ConfigMap" || kind === "Secret") this.#options.configuration?.addSource(kind, object);
     if (this.#options.isReadLater?.(object, kind) === true) return;
     if (this.#ignored.changesResults(object, kind)) return;

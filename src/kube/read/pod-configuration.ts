@@ -11,6 +11,7 @@ import { ANNOTATION_OPERATOR } from "../api/well-known.ts";
 import { isWorkload, subjectOf, workloadKindOf } from "../rules/workload-kinds.ts";
 import { groupOf, isCustomGroup } from "./api-groups.ts";
 import type { Field } from "./field.ts";
+import type { KnownProducts } from "./products.ts";
 import { reducedManifest } from "./reduce/reduce.ts";
 
 type SourceKind = "ConfigMap" | "Secret";
@@ -49,18 +50,17 @@ const STORE_SETTINGS: ReadonlyMap<string, readonly string[]> = new Map([
   ["ceph.rook.io", ["CephBlockPool"]],
 ]);
 
-/** The labels by which the pods of these operators name their resource, which does not own them. */
-const RESOURCE_LABELS = {
-  "kafka.strimzi.io/Kafka": "strimzi.io/cluster",
-  "acid.zalan.do/postgresql": "cluster-name",
-};
-
 export class PodConfiguration {
   readonly #manifests = new Map<string, Field>();
   readonly #sources = new Map<string, Field>();
   readonly #setupJobs: Field[] = [];
   /** The custom resources, by `group/kind` and then by `namespace/name`. */
   readonly #resources = new Map<string, Map<string, Field>>();
+  readonly #products: KnownProducts;
+
+  constructor(products: KnownProducts) {
+    this.#products = products;
+  }
 
   /** Keeps the manifest of a workload, a Service, a StorageClass, or a pod whose controller may be missing and keeps its name. */
   addObject(object: KubernetesObject, field: Field): void {
@@ -96,7 +96,10 @@ export class PodConfiguration {
     const name = `${textAt(metadata, "namespace") || "default"}/${textAt(metadata, "name")}`;
     const ofKind = this.#resources.get(`${group}/${kind}`) ?? new Map<string, Field>();
     this.#resources.set(`${group}/${kind}`, ofKind.set(name, field));
-    return STORE_SETTINGS.get(group)?.includes(kind) === true;
+    return (
+      this.#products.customKind(group, kind)?.holdsSettings === true ||
+      STORE_SETTINGS.get(group)?.includes(kind) === true
+    );
   }
 
   resources(group: string, kind: string): Field[] {
@@ -117,10 +120,11 @@ export class PodConfiguration {
         `${groupOf(textAt(owner, "apiVersion"))}/${textAt(owner, "kind")}`,
         textAt(owner, "name"),
       ]),
-      ...Object.entries(RESOURCE_LABELS).map(([kind, key]) => [
-        kind,
-        textAt(manifest.in("metadata", "labels"), key),
-      ]),
+      ...this.#products.operators.flatMap(({ group, kind, nameLabel }) =>
+        nameLabel === undefined
+          ? []
+          : [[`${group}/${kind}`, textAt(manifest.in("metadata", "labels"), nameLabel)]],
+      ),
     ];
     return owners.flatMap(
       ([kind = "", name]) => this.#resources.get(kind)?.get(`${namespace}/${name}`) ?? [],
@@ -133,9 +137,9 @@ export class PodConfiguration {
 
   /** Returns what is left in a reduced copy of the manifests: images and ports, but no commands, variables or files. */
   reduced(): PodConfiguration {
-    const copy = new PodConfiguration();
+    const copy = new PodConfiguration(this.#products);
     for (const [subject, field] of this.#manifests) {
-      const manifest = reducedManifest(isMapping(field.value) ? field.value : {});
+      const manifest = reducedManifest(isMapping(field.value) ? field.value : {}, this.#products);
       // In the copy of a snapshot, a workload also loses its owners.
       copy.#manifests.set(
         subject,

@@ -1,11 +1,15 @@
 /** The options with which manifests are read. */
+
 import type { KubernetesObject } from "../api/objects.ts";
 import type { Field } from "./field.ts";
 import type { NodeGroupReader } from "./node-groups.ts";
 import type { PodConfiguration } from "./pod-configuration.ts";
+import type { KnownProducts } from "./products.ts";
 import type { SizeLimits } from "./size-limits.ts";
 
 export interface ReadOptions {
+  /** Usually `KNOWN_PRODUCTS` of src/products. */
+  readonly products: KnownProducts;
   /** Set if no call between workloads is simulated, so that a mesh which routes only calls needs no warning. */
   readonly withoutCalls?: boolean;
   /** Set if the delayed replicas of stores are simulated, so that their resources need no warning. */

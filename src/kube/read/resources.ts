@@ -1,7 +1,8 @@
 /** The API resources that a snapshot needs. They are derived from the tables of readers, so none is forgotten. */
+
 import { isCustomGroup } from "./api-groups.ts";
 import { modelledKinds } from "./kind-readers.ts";
-import { OPERATORS } from "./operators/registry.ts";
+import type { KnownProducts } from "./products.ts";
 
 export interface ApiResource {
   readonly kind: string;
@@ -14,10 +15,11 @@ export interface ApiResource {
   readonly isForOperator: boolean;
 }
 
-export function modelledResources(): ApiResource[] {
-  const ofOperators = OPERATORS.flatMap(({ group, kind, reads = [] }) =>
-    [kind, ...reads].map((one) => resourceOf(one, group, true)),
-  );
+export function modelledResources({ operators }: KnownProducts): ApiResource[] {
+  const ofOperators = operators.flatMap(({ group, kind, plural, reads = [] }) => [
+    resourceOf(kind, group, true, plural),
+    ...reads.map((otherKind) => resourceOf(otherKind, group, true)),
+  ]);
   return [
     ...modelledKinds().map(({ kind, group }) => resourceOf(kind, group, false)),
     ...ofOperators,
@@ -34,14 +36,15 @@ function named(): ApiResource[] {
   ];
 }
 
-function resourceOf(kind: string, group: string, isForOperator: boolean): ApiResource {
-  const plural = IRREGULAR_PLURALS[kind] ?? pluralOf(kind.toLowerCase());
+function resourceOf(
+  kind: string,
+  group: string,
+  isForOperator: boolean,
+  plural = pluralOf(kind.toLowerCase()),
+): ApiResource {
   const isGated = group === "scheduling.k8s.io" && kind !== "PriorityClass";
   return { kind, group, plural, isStandard: !isCustomGroup(group) && !isGated, isForOperator };
 }
-
-/** A CustomResourceDefinition may choose any name for its resource. */
-const IRREGULAR_PLURALS: Readonly<Record<string, string>> = { MongoDBCommunity: "mongodbcommunity" };
 
 function pluralOf(name: string): string {
   if (/(?:s|x|ch|sh)$/.test(name)) return `${name}es`;

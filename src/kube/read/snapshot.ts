@@ -28,6 +28,7 @@ import { readManifests } from "./manifests.ts";
 import { topicOf } from "./omissions.ts";
 import { PodConfiguration } from "./pod-configuration.ts";
 import type { Problems } from "./problems.ts";
+import type { KnownProducts } from "./products.ts";
 import type { ReadOptions } from "./read-options.ts";
 import { reducedMetalLbObject } from "./reduce/address-announcers.ts";
 import { isReadByOperator, REDUCED_NOTICE, reducedManifest, reducedYaml, stubOf } from "./reduce/reduce.ts";
@@ -62,12 +63,17 @@ export interface Snapshot {
  * Reads one snapshot from files, folders and globs, such as a dump with one file per kind. JSON may have any
  * size.
  */
-export function readSnapshotFiles(paths: readonly string[], from: FileSource, problems: Problems): Snapshot {
+export function readSnapshotFiles(
+  paths: readonly string[],
+  from: FileSource,
+  problems: Problems,
+  products: KnownProducts,
+): Snapshot {
   const files = deployedFiles(paths, from, problems);
   const documents = function* (): Generator<YamlDocument, void, undefined> {
     for (const file of files) yield* readDocuments(file, from, problems);
   };
-  const snapshot = readWithRaw(documents(), problems, { listsOmissions: true });
+  const snapshot = readWithRaw(documents(), problems, { products, listsOmissions: true });
   if (snapshot.objects.length === 0 && !problems.hasErrors) {
     problems.addFileError(
       paths.join(" "),
@@ -81,10 +87,11 @@ export function readSnapshotFiles(paths: readonly string[], from: FileSource, pr
 export function readWithRaw(
   documents: Iterable<YamlDocument>,
   problems: Problems,
-  options: ReadOptions = {},
+  options: ReadOptions,
 ): Snapshot {
+  const { products } = options;
   const raw: Readonly<Record<string, unknown>>[] = [];
-  const configuration = new PodConfiguration();
+  const configuration = new PodConfiguration(products);
   const resized: string[] = [];
   const leftOut: Readonly<Plain>[] = [];
   const objects = readManifests(documents, problems, {
@@ -92,9 +99,13 @@ export function readWithRaw(
     ...options,
     claims: (object, kind) => {
       if (kind === "VerticalPodAutoscaler") resized.push(...resizedBy(object));
-      if (topicOf(object) !== undefined && effectOf(object, kind) !== undefined) {
+      if (topicOf(object) !== undefined && effectOf(object, kind, products) !== undefined) {
         const manifest = mappingAt(object.value);
-        leftOut.push(isReadByOperator(manifest) ? reducedManifest(manifest) : stubOf(manifest));
+        leftOut.push(
+          isReadByOperator(manifest, products)
+            ? reducedManifest(manifest, products)
+            : stubOf(manifest, products),
+        );
       }
       const ofMetalLb = reducedMetalLbObject(mappingAt(object.value));
       if (ofMetalLb !== undefined) leftOut.push(ofMetalLb);
@@ -149,7 +160,11 @@ export interface ManifestGroup {
  * need. Every node gets zone and region labels. With `owned`, the pods and ReplicaSets of controllers are kept, so that
  * a scenario starts from the snapshot's exact placement. Otherwise the simulated controllers recreate them.
  */
-export function reducedSnapshot(given: Snapshot, { owned = false } = {}): ManifestGroup[] {
+export function reducedSnapshot(
+  given: Snapshot,
+  products: KnownProducts,
+  { owned = false } = {},
+): ManifestGroup[] {
   const snapshot = owned ? given : withWrittenAdditions(given);
   const state = presentState(owned ? snapshot.objects : []);
   const isKept = keptObjectTest(snapshot.objects, owned, state);
@@ -159,7 +174,7 @@ export function reducedSnapshot(given: Snapshot, { owned = false } = {}): Manife
   });
   return [...Map.groupBy(kept, ({ object }) => object.kind)].map(([kind, group]) => ({
     name: fileNameOf(kind),
-    manifests: group.map(({ object, raw }) => cleaned(object, raw, owned, state)),
+    manifests: group.map(({ object, raw }) => cleaned(object, reducedManifest(raw, products), owned, state)),
   }));
 }
 
@@ -230,11 +245,10 @@ type Plain = Record<string, unknown>;
 
 function cleaned(
   object: KubernetesObject,
-  written: Readonly<Plain>,
+  raw: Readonly<Plain>,
   owned: boolean,
   state: SnapshotHealth,
 ): Plain {
-  const raw = reducedManifest(written);
   const { status, metadata, ...rest } = raw;
   const meta: Plain = { ...mappingAt(metadata) };
   // The oldest of two equal routes wins, and the newest of two default classes. Karpenter's nodes expire.

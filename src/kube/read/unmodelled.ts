@@ -5,10 +5,11 @@
  * has no effect. A HelmRelease is a `source` of further manifests. An unknown custom resource is a `workload` if it has
  * `spec.replicas`, because its operator probably creates pods, and is otherwise a `feature`.
  */
+
 import type { OmissionType } from "../../base/problem.ts";
 import { groupOf, isCustomGroup } from "./api-groups.ts";
 import type { Field } from "./field.ts";
-import { isHarmless } from "./harmless-kinds.ts";
+import type { KnownProducts } from "./products.ts";
 import { isMeshGroup, MESH_OBJECT_EFFECT } from "./unmodelled-meshes.ts";
 import { multiClusterEffect } from "./unmodelled-multi-cluster.ts";
 
@@ -46,7 +47,6 @@ const EFFECTS: Readonly<
     FlowSchema: flowControlEffect,
     PriorityLevelConfiguration: flowControlEffect,
   },
-  "barmancloud.cnpg.io": { ObjectStore: backupSidecarEffect },
   "elbv2.k8s.aws": { IngressClassParams: targetTypeEffect },
   "eks.amazonaws.com": { IngressClassParams: targetTypeEffect },
   "eksctl.io": { ClusterConfig: eksctlEffect },
@@ -82,14 +82,6 @@ function flowControlEffect(object: Field): string | undefined {
   return isBuiltIn ? undefined : "the API servers neither queue nor reject requests under load";
 }
 
-/** An ObjectStore creates no pods, but sizes the sidecar that the Barman Cloud plugin adds to those of a Cluster. */
-function backupSidecarEffect(store: Field): string | undefined {
-  const resources = store.in("spec", "instanceSidecarConfiguration", "resources");
-  return resources.at("requests").present || resources.at("limits").present
-    ? "the pods of its Clusters lack the resources of the plugin's sidecar"
-    : undefined;
-}
-
 function targetTypeEffect(parameters: Field): string | undefined {
   if (!parameters.in("spec", "targetType").present) return undefined;
   return "its targetType applies only where a TargetGroupBinding or an annotation repeats it";
@@ -102,9 +94,9 @@ interface Effect {
 }
 
 /** Returns undefined if the results are the same without the object. */
-export function effectOf(object: Field, kind: string): Effect | undefined {
+export function effectOf(object: Field, kind: string, products: KnownProducts): Effect | undefined {
   const group = groupOf(object.at("apiVersion").value);
-  const known = EFFECTS[group]?.[kind];
+  const known = products.customKind(group, kind)?.effectOf ?? EFFECTS[group]?.[kind];
   if (known !== undefined) {
     const text = typeof known === "string" ? known : known(object);
     return text === undefined ? undefined : { type: "feature", text };
@@ -114,7 +106,7 @@ export function effectOf(object: Field, kind: string): Effect | undefined {
       type: "source",
       text: "the workloads that it installs are missing unless you add their manifests",
     };
-  if (isHarmless(group, kind)) return undefined;
+  if (products.isHarmless(group, kind)) return undefined;
   if (isMeshGroup(group)) return { type: "feature", text: MESH_OBJECT_EFFECT };
   const effect = unknownEffect(object, group);
   return { type: effect.type, text: multiClusterEffect(group) ?? effect.text };

@@ -15,6 +15,7 @@ import { PodConfiguration } from "../../kube/read/pod-configuration.ts";
 import { Problems } from "../../kube/read/problems.ts";
 import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.ts";
 import { compileWithFailures } from "../../outages/compile-failures.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { pathInData } from "../../scenario/aliases.ts";
 import { hasOwnObjects } from "../../scenario/compile/cluster-specs.ts";
 import { inlineDocuments, manifestDocuments } from "../../scenario/compile/objects.ts";
@@ -128,8 +129,8 @@ export class EditedFiles {
     if (this.#manifests !== undefined) return this.#manifests;
     const { parsed, from } = this.opened;
     const documents = applyEdits(this.#documents, this.#edits);
-    const configuration = new PodConfiguration();
-    const objects = readManifests(documents, new Problems(), { configuration });
+    const configuration = new PodConfiguration(KNOWN_PRODUCTS);
+    const objects = readManifests(documents, new Problems(), { products: KNOWN_PRODUCTS, configuration });
     const { applications = {}, data, assumptions, workload: { nativeSidecars } = {} } = parsed.scenario.spec;
     const cluster = {
       applications,

@@ -6,6 +6,7 @@
  * with a store's settings, if its changed lines hold nothing but plain settings. `replicas: 1 # TODO: raise` is patched too, but
  * a line whose comment speaks of a credential is not.
  */
+
 import { valueAt } from "../../base/units/plain-data.ts";
 import type { Mapping } from "../../kube/read/operators/manifest.ts";
 import { reducedMetalLbObject } from "../../kube/read/reduce/address-announcers.ts";
@@ -13,6 +14,7 @@ import { reducedManifest } from "../../kube/read/reduce/reduce.ts";
 import { COMMENT, type WrittenScalar, writtenScalars } from "../../kube/read/reduce/unread-text.ts";
 import type { YamlPath } from "../../kube/read/yaml-document.ts";
 import { lineAndColumn } from "../../kube/read/yaml-parts.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 
 /** The numbers of the lines that a patch must not show. They start at 1. */
 export interface PrivateLines {
@@ -39,7 +41,7 @@ export function privateLines(file: string, edited: ReadonlySet<unknown>): Privat
   const text = file.replace(/^\uFEFF/, "");
   const { asContext, ifChanged } = privateComments(text);
   for (const scalar of writtenScalars(text, (object) => [
-    reducedManifest(object),
+    reducedManifest(object, KNOWN_PRODUCTS),
     reducedMetalLbObject(object),
   ])) {
     if (scalar.isRead || holdsNoValue(scalar)) continue;
@@ -88,7 +90,7 @@ export function editedTexts(before: unknown, after: unknown): string[] {
 export function shownValue(manifest: Mapping, path: YamlPath): unknown {
   const value = valueAt(manifest, path);
   if (typeof value === "string" ? hasOnlySettings(value) : typeof value !== "object") return value;
-  return valueAt(reducedMetalLbObject(manifest) ?? reducedManifest(manifest), path) ?? "***";
+  return valueAt(reducedMetalLbObject(manifest) ?? reducedManifest(manifest, KNOWN_PRODUCTS), path) ?? "***";
 }
 
 function hasOnlySettings(text: string): boolean {

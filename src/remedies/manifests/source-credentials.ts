@@ -6,6 +6,7 @@
  * For example, `pullPolicy: IfNotPresent` and `replicaCount: 2` are shown. `dsn: postgres://app:s3cret@db` is not, and neither is
  * `password: web`, although a Deployment has that name.
  */
+
 import { textAt } from "../../base/units/plain-data.ts";
 import type { Mapping } from "../../kube/read/operators/manifest.ts";
 import { Problems } from "../../kube/read/problems.ts";
@@ -14,6 +15,7 @@ import type { YamlPath } from "../../kube/read/yaml-document.ts";
 import { lineAndColumn, splitDocuments } from "../../kube/read/yaml-parts.ts";
 import { readManifestYaml } from "../../kube/read/yaml-reader.ts";
 import { scalarSpans } from "../../kube/read/yaml-spans.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { type PrivateLines, privateComments, privateLines, wordsOf } from "./credentials.ts";
 
 /** It does not match the `key` of a toleration or a selector, `topologyKey` or `matchLabelKeys`. */
@@ -37,7 +39,7 @@ export function publicWordsOf(objects: readonly Mapping[]): string[] {
     const names = Array.isArray(value) ? value.map((item) => textAt(item, "name")) : [];
     return [...names, ...Object.values(value).flatMap(namesIn)];
   };
-  return objects.flatMap((object) => wordsOf([reducedManifest(object), namesIn(object)]));
+  return objects.flatMap((object) => wordsOf([reducedManifest(object, KNOWN_PRODUCTS), namesIn(object)]));
 }
 
 /** Returns a function of a file's text. */

@@ -15,7 +15,7 @@ import { groupOf } from "../../kube/read/api-groups.ts";
 import { type InjectionOptions, meshIn, withMeshProxies } from "../../kube/read/mesh-proxies.ts";
 import { type FieldPaths, WORKLOAD_PATHS } from "../../kube/read/operators/field-paths.ts";
 import type { Mapping } from "../../kube/read/operators/manifest.ts";
-import { OPERATORS, operatorId } from "../../kube/read/operators/registry.ts";
+import { operatorId } from "../../kube/read/operators/operator.ts";
 import { PodConfiguration } from "../../kube/read/pod-configuration.ts";
 import type { YamlDocument } from "../../kube/read/yaml-document.ts";
 import { controllerOf } from "../../kube/rules/snapshot/controllers.ts";
@@ -28,6 +28,7 @@ import {
   subjectOf,
   WORKLOAD_KINDS,
 } from "../../kube/rules/workload-kinds.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import type { FoundApplications } from "../../scenario/applications/find.ts";
 import type { ClusterFacts } from "../../scenario/init/facts.ts";
 import { manifestKey, type WrittenObject, WrittenObjects } from "./edits.ts";
@@ -72,7 +73,7 @@ export class Manifests {
   ) {
     this.#injection = { cluster: objects, nativeSidecars: own.cluster.workload?.nativeSidecars };
     this.written = new WrittenObjects(documents);
-    this.configuration = configuration ?? new PodConfiguration();
+    this.configuration = configuration ?? new PodConfiguration(KNOWN_PRODUCTS);
     this.applications = applications;
     this.#namespaces = Map.groupBy(objects, ({ metadata }) => metadata.namespace);
     this.#workloads = new Map(objects.filter(isWorkload).map((one) => [subjectOf(one), one]));
@@ -147,7 +148,7 @@ export class Manifests {
       .filter(({ key }) => key.startsWith(prefix) && name.includes(key.slice(prefix.length)))
       .sort((a, b) => b.key.length - a.key.length);
     const resourceName = source?.key.slice(prefix.length) ?? name;
-    const known = OPERATORS.find((one) => operatorId(one) === operator);
+    const known = KNOWN_PRODUCTS.operators.find((one) => operatorId(one) === operator);
     const paths = source && known?.paths?.(name, resourceName, source.manifest);
     return { source, paths: paths ?? {}, manager: `${operator.split(".")[0]} ${resourceName}` };
   }

@@ -1,12 +1,13 @@
 /** The built-in application profiles, and those that a scenario adds. */
+
 import { readYaml } from "../../kube/read/yaml-reader.ts";
+import { PROFILES_BY_PRODUCT } from "../../products/lists/profiles.ts";
 import type { ObjectContext } from "../compile/objects.ts";
 import { pathBeside } from "../paths.ts";
 import { type ApplicationProfile, applicationProfile } from "../schema/applications.ts";
 import { addProblem, checkShape } from "../shape.ts";
-import type { Profile } from "./mechanism.ts";
+import type { BuiltInProfile } from "./built-in-profile.ts";
 import { CASSANDRA } from "./profiles/cassandra.ts";
-import { CLOUDNATIVEPG } from "./profiles/cloudnativepg.ts";
 import { COCKROACHDB } from "./profiles/cockroachdb.ts";
 import { CONSUL } from "./profiles/consul.ts";
 import { ELASTICSEARCH } from "./profiles/elasticsearch.ts";
@@ -20,22 +21,16 @@ import { MINIO } from "./profiles/minio.ts";
 import { MONGODB } from "./profiles/mongodb.ts";
 import { MYSQL_REPLICATION } from "./profiles/mysql-replication.ts";
 import { NATS } from "./profiles/nats.ts";
-import { PATRONI } from "./profiles/patroni.ts";
-import { POSTGRESQL_REPLICATION } from "./profiles/postgresql-replication.ts";
 import { RABBITMQ } from "./profiles/rabbitmq.ts";
 import { REDIS_CLUSTER } from "./profiles/redis-cluster.ts";
 import { REDIS_REPLICATION } from "./profiles/redis-replication.ts";
 import { REDIS_SENTINEL } from "./profiles/redis-sentinel.ts";
-import { REPMGR } from "./profiles/repmgr.ts";
 import { VAULT } from "./profiles/vault.ts";
 import { ZOOKEEPER } from "./profiles/zookeeper.ts";
 
 /** Detection tries the profiles in this order. */
-export const BUILT_IN_PROFILES: readonly Profile[] = [
-  CLOUDNATIVEPG,
-  PATRONI,
-  REPMGR,
-  POSTGRESQL_REPLICATION,
+export const BUILT_IN_PROFILES: readonly BuiltInProfile[] = [
+  ...Object.values(PROFILES_BY_PRODUCT).flat(),
   GALERA,
   MYSQL_REPLICATION,
   KAFKA,
@@ -56,7 +51,11 @@ export const BUILT_IN_PROFILES: readonly Profile[] = [
   MINIO,
   INGESTERS,
   LISTED_MEMBERS,
-];
+].sort((a, b) => a.rank - b.rank);
+
+export function builtInProfile(name: string | undefined): BuiltInProfile | undefined {
+  return BUILT_IN_PROFILES.find((profile) => profile.name === name);
+}
 
 /** Returns the profiles in the files of `spec.applications.profiles`, followed by the built-in ones. */
 export function loadProfiles(

@@ -10,6 +10,7 @@ import type { Model } from "../../cluster/model/model.ts";
 import { PodConfiguration } from "../../kube/read/pod-configuration.ts";
 import { Problems } from "../../kube/read/problems.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { compileApplications } from "../applications/compile.ts";
 import type { ResolvedServices } from "../applications/services.ts";
 import { singleStoresOf } from "../applications/single-stores.ts";
@@ -67,7 +68,7 @@ export function compileClusterSet(
   if (owners === undefined) return undefined;
   const names = (spec.clusters ?? []).map(({ name }) => name);
   const { objects: _, ...withoutObjects } = input.overrides;
-  const configuration = input.overrides.configuration ?? new PodConfiguration();
+  const configuration = input.overrides.configuration ?? new PodConfiguration(KNOWN_PRODUCTS);
   const results = clusterSpecs(spec, owners, document).map((cluster, index) => {
     const own = {
       ...context,

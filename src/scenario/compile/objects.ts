@@ -19,7 +19,7 @@ import { expandPaths, type FileSource } from "../../kube/read/files.ts";
 import { readDocuments } from "../../kube/read/json-documents.ts";
 import { readManifests } from "../../kube/read/manifests.ts";
 import { withMeshProxies } from "../../kube/read/mesh-proxies.ts";
-import { OPERATORS, operatorId } from "../../kube/read/operators/registry.ts";
+import { operatorId } from "../../kube/read/operators/operator.ts";
 import { PodConfiguration } from "../../kube/read/pod-configuration.ts";
 import { Problems } from "../../kube/read/problems.ts";
 import { addSettingLines } from "../../kube/read/setting-lines.ts";
@@ -38,6 +38,7 @@ import { withPodAdditions, workloadsWithAdditions } from "../../kube/rules/snaps
 import { withPresentState } from "../../kube/rules/snapshot/present-state.ts";
 import { storageAssumptions } from "../../kube/rules/storage-assumptions.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { addAssumption, DECIDING, KEY } from "../assumptions.ts";
 import type { Calibration } from "../busy/calibration.ts";
 import { isBackupResource } from "../evidence/cloudnativepg-copies.ts";
@@ -170,7 +171,7 @@ export function compileObjects(
   const written = manifestObjects === undefined ? manifestDocuments(manifests, context) : [];
   const documents = context.editManifests?.(written) ?? written;
   const complete = problems.errorCount === before;
-  const configuration = context.configuration ?? new PodConfiguration();
+  const configuration = context.configuration ?? new PodConfiguration(KNOWN_PRODUCTS);
   const collected = { configuration, deschedulerPolicies: [], rawManifests: [], manifests: [] };
   const given = [...(manifestObjects ?? []), ...readTogether(documents, inline, collected, context)];
   const { objects: completed, edited, warnings } = completeSnapshot(given, context.isPoolNode);
@@ -184,7 +185,9 @@ export function compileObjects(
     addAssumption(context.place, ["workload", "manifests"], text, problems);
   }
   const operators = new Set(read.map(({ metadata }) => metadata.annotations[ANNOTATION_OPERATOR]));
-  for (const { assumes } of OPERATORS.filter((operator) => operators.has(operatorId(operator)))) {
+  for (const { assumes } of KNOWN_PRODUCTS.operators.filter((operator) =>
+    operators.has(operatorId(operator)),
+  )) {
     if (assumes !== undefined)
       addAssumption(context.place, ["workload", "manifests"], assumes, problems, KEY);
   }
@@ -308,6 +311,7 @@ function readTogether(
     return policy !== undefined || describes?.(object, kind) === true;
   };
   const objects = readManifests([...documents, ...input], localProblems, {
+    products: KNOWN_PRODUCTS,
     scaleToZero,
     withoutCalls,
     configuration,
@@ -424,7 +428,9 @@ function classesFrom(
     return [];
   }
   const expectedKind = key === "job" ? "Job" : "Pod";
-  const read = readManifests(readManifestYaml(text, pathBeside(file, path), problems), problems);
+  const read = readManifests(readManifestYaml(text, pathBeside(file, path), problems), problems, {
+    products: KNOWN_PRODUCTS,
+  });
   const injected = withMeshProxies([...admissionObjects, ...read], {
     nativeSidecars: context.nativeSidecars,
   });

@@ -14,6 +14,7 @@ import type { Problems } from "../../kube/read/problems.ts";
 import { readYaml } from "../../kube/read/yaml-reader.ts";
 import type { ProfileSpec } from "../../policies/framework/profile-spec.ts";
 import { UNMODELLED_PLUGINS, withPolicy, withUserPolicy } from "../../policies/profiles.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { pathBeside } from "../paths.ts";
 import { pluginArgs } from "../plugin-args.ts";
 import { missingFilters } from "../plugin-points.ts";
@@ -218,6 +219,7 @@ function kueueObjects(
     paths.map((path) => pathBeside(file, path)),
     from,
     problems,
+    { products: KNOWN_PRODUCTS },
   );
   for (const { kind, metadata } of objects.filter((object) => !isKueueKind(object.kind))) {
     addProblem(

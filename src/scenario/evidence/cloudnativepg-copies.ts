@@ -28,10 +28,11 @@ import { itemsOf } from "../../kube/read/api-rules/rule.ts";
 import { type CronInterval, type CronSchedule, parseCron } from "../../kube/read/cron.ts";
 import { cronMinutes } from "../../kube/read/cron-times.ts";
 import type { Field } from "../../kube/read/field.ts";
-import { isReplicaCluster } from "../../kube/read/operators/cloudnativepg.ts";
 import { namespaceOf } from "../../kube/read/operators/custom-resources.ts";
 import type { PodConfiguration } from "../../kube/read/pod-configuration.ts";
 import { effectOf } from "../../kube/read/unmodelled.ts";
+import { isReplicaCluster } from "../../products/cloudnativepg/operator.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { nameIn, type RawManifest, textIn } from "./manifests.ts";
 import type { Timer } from "./timers.ts";
 
@@ -116,7 +117,7 @@ export function copiesShownFor(
 /** Whether the object describes backups, and has no other effect that needs a warning. */
 export function isBackupResource(object: Field, kind: string): boolean {
   const isRead = isOfKind(object, GROUP, "ScheduledBackup") || isOfKind(object, PLUGIN_GROUP, "ObjectStore");
-  return isRead && effectOf(object, kind) === undefined;
+  return isRead && effectOf(object, kind, KNOWN_PRODUCTS) === undefined;
 }
 
 /** Returns `barmanObjectStore`, `volumeSnapshot`, or the name of a plugin. */

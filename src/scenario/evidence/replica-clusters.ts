@@ -14,7 +14,7 @@ import { nameText } from "../../base/words.ts";
 import type { AcrossClusters, ApplicationModel } from "../../cluster/applications/rules/model.ts";
 import type { Model } from "../../cluster/model/model.ts";
 import type { Field } from "../../kube/read/field.ts";
-import { isReplicaCluster } from "../../kube/read/operators/cloudnativepg.ts";
+import { isReplicaCluster } from "../../products/cloudnativepg/operator.ts";
 import { clusterNames } from "../../topology/topology.ts";
 import type { DataContext } from "../compile/data-steps.ts";
 import type { WrittenObjects } from "../compile/objects.ts";

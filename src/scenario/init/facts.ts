@@ -1,4 +1,5 @@
 /** What is known about the cluster of some manifests or of a snapshot. `init`, `check` and `plan` all start from it. */
+
 import { MINUTE, type Micros, SECOND } from "../../base/units/time.ts";
 import { type Node, nodeGroupOf } from "../../kube/api/nodes.ts";
 import type { KubernetesObject } from "../../kube/api/objects.ts";
@@ -14,6 +15,7 @@ import { NO_FILES } from "../../kube/read/texts.ts";
 import { generatedDocument, type YamlDocument } from "../../kube/read/yaml-document.ts";
 import { completeSnapshot } from "../../kube/rules/snapshot/complete.ts";
 import { topLevelObjects } from "../../kube/rules/snapshot/workloads.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { type FoundApplications, findApplications } from "../applications/find.ts";
 import { Facts } from "../evidence/facts.ts";
 import type { ScenarioFields } from "../schema/scenario.ts";
@@ -139,7 +141,7 @@ export function isSnapshot(objects: readonly KubernetesObject[]): boolean {
 /** Errors in the settings are reported when the scenario is compiled. */
 export function applicationsIn(
   objects: readonly KubernetesObject[],
-  configuration = new PodConfiguration(),
+  configuration = new PodConfiguration(KNOWN_PRODUCTS),
   { cluster, document = generatedDocument(""), from = NO_FILES, omitsFacts }: OwnSettings,
 ): FoundApplications {
   const context = { file: document.file, from, place: { document, at: ["spec"] }, problems: new Problems() };

@@ -18,6 +18,7 @@ import { isUndecodedError } from "../../kube/read/undecoded.ts";
 import { deployedFiles } from "../../kube/read/unlisted-files.ts";
 import type { AdviseOnSource } from "../../kube/read/unrendered-sources.ts";
 import type { YamlDocument } from "../../kube/read/yaml-document.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 
 export interface FoundManifests extends Snapshot {
   /**
@@ -62,7 +63,7 @@ export const IGNORED_FOLDERS = /(?:^|\/)(?:node_modules|vendor|results|testdata)
 export function findManifests(
   inputs: readonly string[],
   from: FileSource,
-  { advise, ...options }: ReadOptions & { readonly advise?: AdviseOnSource | undefined } = {
+  { advise, ...options }: Omit<ReadOptions, "products"> & { readonly advise?: AdviseOnSource | undefined } = {
     sizeLimits: SIMULATION_LIMITS,
   },
   rendered: readonly YamlDocument[] = [],
@@ -136,10 +137,10 @@ export function ignoredFolderOf(file: string, inputs: readonly string[]): string
 export function readWithGroups(
   documents: readonly YamlDocument[],
   problems: Problems,
-  options: ReadOptions = {},
+  options: Omit<ReadOptions, "products"> = {},
 ): Snapshot & Pick<FoundManifests, "nodeGroups" | "describedProvider"> {
   const nodeGroups = new NodeGroupReader(options.sizeLimits);
-  const snapshot = readWithRaw(documents, problems, { ...options, nodeGroups });
+  const snapshot = readWithRaw(documents, problems, { products: KNOWN_PRODUCTS, ...options, nodeGroups });
   return { ...snapshot, nodeGroups: nodeGroups.finish(), describedProvider: nodeGroups.provider() };
 }
 

@@ -10,6 +10,7 @@ import { Problems } from "../../kube/read/problems.ts";
 import { reducedMetalLbObject } from "../../kube/read/reduce/address-announcers.ts";
 import { isReadByOperator, reducedManifest, reducedYaml, stubOf } from "../../kube/read/reduce/reduce.ts";
 import type { YamlDocument } from "../../kube/read/yaml-document.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { reducedPoolSpec } from "../applications/settings/ceph.ts";
 import { policyIn } from "../compile/descheduler-policy.ts";
 import { type InitWait, withNamedServices } from "../evidence/named-services.ts";
@@ -42,11 +43,16 @@ function reducedObjects(object: Field): Mapping[] {
     const { metadata, metricsCollector, metricsProviders, ...simulated } = policy;
     return [simulated];
   }
-  if (hasLonghornSettings(value)) return [{ ...stubOf(value), ...reducedLonghornSettings(value) }];
-  if (isModelled(kind, object.at("apiVersion")) || batchKindOf(object, kind) || isReadByOperator(value))
-    return [reducedManifest(value)];
+  if (hasLonghornSettings(value))
+    return [{ ...stubOf(value, KNOWN_PRODUCTS), ...reducedLonghornSettings(value) }];
+  if (
+    isModelled(kind, object.at("apiVersion")) ||
+    batchKindOf(object, kind) ||
+    isReadByOperator(value, KNOWN_PRODUCTS)
+  )
+    return [reducedManifest(value, KNOWN_PRODUCTS)];
   const spec = reducedPoolSpec(object);
-  return [reducedMetalLbObject(value) ?? { ...stubOf(value), ...(spec && { spec }) }];
+  return [reducedMetalLbObject(value) ?? { ...stubOf(value, KNOWN_PRODUCTS), ...(spec && { spec }) }];
 }
 
 /** The items of a typed list such as `PodList` may omit their kind. */

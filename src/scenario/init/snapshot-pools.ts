@@ -20,6 +20,7 @@ import type { TextFile } from "../../kube/read/texts.ts";
 import { missingControllers } from "../../kube/rules/snapshot/controllers.ts";
 import { topControllers } from "../../kube/rules/snapshot/workloads.ts";
 import { isScalable, podSpecOf, workloadKindOf } from "../../kube/rules/workload-kinds.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import type { ControlPlaneInput } from "../schema/control-plane.ts";
 import type { ScenarioSpec } from "../schema/scenario.ts";
 import type { NodePoolInput, TopologyInput } from "../schema/topology.ts";
@@ -67,7 +68,9 @@ export function pooledCluster(
   const { surging, ...wanted } = withAllPodsWanted(withoutStaticPods(snapshot));
   const { pinned, ...unbound } = withoutNodeNames(withPodsUnbound(wanted));
   // A plan runs no node autoscaler, so it has no use for Karpenter's NodePools.
-  const groups = reducedSnapshot(unbound).filter(({ name }) => name !== "nodes" && name !== "nodepools");
+  const groups = reducedSnapshot(unbound, KNOWN_PRODUCTS).filter(
+    ({ name }) => name !== "nodes" && name !== "nodepools",
+  );
   const placeholders = placeholdersPart({ ...facts, objects: unbound.objects }).spec?.workload;
   const storage = (placeholders?.objects ?? []).flatMap(({ kind, metadata }) =>
     kind === "PriorityClass" ? [] : `${kind} ${valueAt(metadata, ["name"])}`,

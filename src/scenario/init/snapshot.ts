@@ -1,4 +1,5 @@
 /** Converts a cluster snapshot to the manifests of a scenario. */
+
 import {
   type ManifestGroup,
   reducedSnapshot,
@@ -6,6 +7,7 @@ import {
   type Snapshot,
 } from "../../kube/read/snapshot.ts";
 import type { TextFile } from "../../kube/read/texts.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { withNamedServices } from "../evidence/named-services.ts";
 import { waitsToCopy } from "./copied-waits.ts";
 
@@ -17,7 +19,7 @@ export function snapshotFiles(snapshot: Snapshot, owned = true): TextFile[] {
   const { leftOut = [] } = snapshot;
   const waits = waitsToCopy(snapshot);
   return manifestFiles([
-    ...reducedSnapshot(snapshot, { owned }).map(({ name, manifests }) => ({
+    ...reducedSnapshot(snapshot, KNOWN_PRODUCTS, { owned }).map(({ name, manifests }) => ({
       name,
       manifests: withNamedServices(manifests, waits),
     })),

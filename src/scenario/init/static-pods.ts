@@ -3,6 +3,7 @@
  * the free capacity of every node like those of a DaemonSet. The planned nodes have other names, so the pods of a
  * DaemonSet that names its nodes are carried over in the same way.
  */
+
 import { mappingAt } from "../../base/units/plain-data.ts";
 import type { Node } from "../../kube/api/nodes.ts";
 import { isMirrorPod } from "../../kube/api/pods.ts";
@@ -11,6 +12,7 @@ import type { Mapping } from "../../kube/read/operators/manifest.ts";
 import { reducedManifest } from "../../kube/read/reduce/reduce.ts";
 import type { ManifestGroup, Snapshot } from "../../kube/read/snapshot.ts";
 import { detectControlPlane } from "../../kube/rules/control-plane-detection.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { groupLabelsOf, namedNodes } from "./pinned-workloads.ts";
 
 interface StaticPod {
@@ -49,7 +51,14 @@ export function staticPodManifests({ objects, raw }: Snapshot): ManifestGroup[] 
         ? same.slice(0, 1).map(daemonSetOf)
         : same.map(podOf),
   );
-  return manifests.length === 0 ? [] : [{ name: "static-pods", manifests: manifests.map(reducedManifest) }];
+  return manifests.length === 0
+    ? []
+    : [
+        {
+          name: "static-pods",
+          manifests: manifests.map((manifest) => reducedManifest(manifest, KNOWN_PRODUCTS)),
+        },
+      ];
 }
 
 function pinnedPods({ metadata, template }: DaemonSet, written: Mapping | undefined, nodes: readonly Node[]) {

@@ -8,6 +8,7 @@ import { controllerKeyOf, keyOf } from "../../kube/rules/snapshot/controllers.ts
 import { isWorkload } from "../../kube/rules/workload-kinds.ts";
 import type { PlacementCluster } from "../../placement/cluster.ts";
 import { isDaemonPod } from "../../placement/nodes.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import type { RawObject, ReadObjects } from "../read.ts";
 import type { PlacementRow } from "./placement-report.ts";
 
@@ -41,7 +42,13 @@ export function podsYaml(
       },
     ];
   });
-  return reducedYaml([{ apiVersion: "v1", kind: "List", items: items.map(reducedManifest) }]);
+  return reducedYaml([
+    {
+      apiVersion: "v1",
+      kind: "List",
+      items: items.map((manifest) => reducedManifest(manifest, KNOWN_PRODUCTS)),
+    },
+  ]);
 }
 
 /** The pod specs as written in the files: the pod's own, or the template of its workload. */

@@ -6,6 +6,7 @@ import { Problems } from "../../../src/kube/read/problems.ts";
 import { readWithRaw } from "../../../src/kube/read/snapshot.ts";
 import { writeYaml } from "../../../src/kube/read/yaml.ts";
 import { readYaml } from "../../../src/kube/read/yaml-reader.ts";
+import { KNOWN_PRODUCTS } from "../../../src/products/known-products.ts";
 import { type FixTarget, Manifests } from "../../../src/remedies/manifests/targets.ts";
 import type { Remedy, RemedyStep } from "../../../src/remedies/workloads/remedy.ts";
 import { clusterFacts } from "../../../src/scenario/init/facts.ts";
@@ -82,7 +83,10 @@ export function autoscaler(name: string, maxReplicas: number): string {
 export function manifestsOf(text: string, applications?: ApplicationsInput): Manifests {
   const documents = readYaml(text, "a.yaml", new Problems());
   const own = { cluster: { applications: { detect: true, ...applications } } };
-  return new Manifests(documents, clusterFacts(readWithRaw(documents, new Problems()), own));
+  return new Manifests(
+    documents,
+    clusterFacts(readWithRaw(documents, new Problems(), { products: KNOWN_PRODUCTS }), own),
+  );
 }
 
 /** Returns the Deployment or StatefulSet with that name. */

@@ -1,4 +1,5 @@
 /** Tests the search against a scripted assessment, whose rules are simple enough to know the right answer. */
+
 import { describe, expect, it } from "vitest";
 import type { Finding } from "../../../src/base/check/result.ts";
 import { type FixOptions, findFixes } from "../../../src/check/fixes/find.ts";
@@ -9,6 +10,7 @@ import type { Deployment } from "../../../src/kube/api/workloads.ts";
 import { Problems } from "../../../src/kube/read/problems.ts";
 import { readWithRaw } from "../../../src/kube/read/snapshot.ts";
 import { readYaml } from "../../../src/kube/read/yaml-reader.ts";
+import { KNOWN_PRODUCTS } from "../../../src/products/known-products.ts";
 import { clusterFacts } from "../../../src/scenario/init/facts.ts";
 import { application } from "./applications.ts";
 
@@ -58,7 +60,7 @@ async function search(
   let assessments = -1;
   const assess: Assess = async ({ documents, settings }) => {
     assessments += 1;
-    const facts = clusterFacts(readWithRaw(documents, new Problems()));
+    const facts = clusterFacts(readWithRaw(documents, new Problems(), { products: KNOWN_PRODUCTS }));
     const deployments = facts.given.filter((object) => object.kind === "Deployment");
     return {
       facts: { ...facts, zones: ZONES, knowsNodes: true },

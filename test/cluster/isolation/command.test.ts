@@ -16,6 +16,7 @@ import type { TopologySpreadConstraint } from "../../../src/kube/api/affinity.ts
 import type { PodSpec } from "../../../src/kube/api/pods.ts";
 import { readManifests } from "../../../src/kube/read/manifests.ts";
 import { Problems } from "../../../src/kube/read/problems.ts";
+import { KNOWN_PRODUCTS } from "../../../src/products/known-products.ts";
 import { IsolationExport } from "../../../src/snapshot/isolation/export-files.ts";
 import { formatDifference } from "../../../tools/validation/decisions/differences.ts";
 import { readRecording } from "../../../tools/validation/decisions/recording.ts";
@@ -248,7 +249,7 @@ describe("recorded pods whose constraints come from rules", () => {
         data: { apiVersion: "v1", kind: "Pod", ...item },
         positionOf: () => ({ line: 1, column: 1 }),
       };
-      const [pod] = readManifests([document], new Problems());
+      const [pod] = readManifests([document], new Problems(), { products: KNOWN_PRODUCTS });
       if (pod?.kind !== "Pod" || pod.spec.topologySpreadConstraints.length === 0) continue;
       const [workload] = workloadsOf([pod]);
       if (workload === undefined) continue;

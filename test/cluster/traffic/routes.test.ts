@@ -1,6 +1,7 @@
 /**
  * Tests which Service an Ingress or HTTPRoute sends a request to, and the status returned if there is none.
  */
+
 import { describe, expect, it } from "vitest";
 import {
   backendFractions,
@@ -11,6 +12,7 @@ import {
 import { readManifests } from "../../../src/kube/read/manifests.ts";
 import { Problems } from "../../../src/kube/read/problems.ts";
 import { readYaml } from "../../../src/kube/read/yaml-reader.ts";
+import { KNOWN_PRODUCTS } from "../../../src/products/known-products.ts";
 
 const SERVICES = ["web", "cart", "old", "new"]
   .map(
@@ -21,7 +23,9 @@ const SERVICES = ["web", "cart", "old", "new"]
 
 function objectsOf(text: string) {
   const problems = new Problems();
-  const objects = readManifests(readYaml(`${text}\n---\n${SERVICES}\n`, "routes.yaml", problems), problems);
+  const objects = readManifests(readYaml(`${text}\n---\n${SERVICES}\n`, "routes.yaml", problems), problems, {
+    products: KNOWN_PRODUCTS,
+  });
   expect(problems.hasErrors).toBe(false);
   return { objects, warnings: problems.list().map(({ message }) => message) };
 }

@@ -2,11 +2,11 @@ import { describe, expect, it } from "vitest";
 import type { KubernetesObject } from "../../../src/kube/api/objects.ts";
 import { podAffinityTermsOf, preStopSeconds } from "../../../src/kube/api/pods.ts";
 import { readManifests } from "../../../src/kube/read/manifests.ts";
-import { OPERATORS } from "../../../src/kube/read/operators/registry.ts";
 import { Problems } from "../../../src/kube/read/problems.ts";
 import { reducedManifest } from "../../../src/kube/read/reduce/reduce.ts";
 import { readYaml } from "../../../src/kube/read/yaml-reader.ts";
 import { isWorkload, podSpecOf, workloadSize } from "../../../src/kube/rules/workload-kinds.ts";
+import { KNOWN_PRODUCTS } from "../../../src/products/known-products.ts";
 import { expectProblems, messagesFor, problemsIn } from "../helpers.ts";
 
 const resource = (type: string, spec: string, metadata = "name: x"): string => {
@@ -30,19 +30,21 @@ const describeObject = (object: KubernetesObject): string =>
   isWorkload(object)
     ? `${object.metadata.name}*${workloadSize(object)}`
     : `${object.kind.replace(/[a-z]/g, "")}:${object.metadata.name}`;
-const OPERATOR_KINDS = new Set(OPERATORS.flatMap(({ kind, reads = [] }) => [kind, ...reads]));
+const OPERATOR_KINDS = new Set(KNOWN_PRODUCTS.operators.flatMap(({ kind, reads = [] }) => [kind, ...reads]));
 const documentsOf = (text: string) => [...readYaml(text, "f.yaml", new Problems())];
 
 /** Reads the objects, and checks that removing credentials, as a snapshot does, changes none of them. */
 function read(text: string): KubernetesObject[] {
-  const objects = readManifests(documentsOf(text), new Problems());
+  const objects = readManifests(documentsOf(text), new Problems(), { products: KNOWN_PRODUCTS });
   const saved = documentsOf(text).map(({ data }) => {
     const object = data as { readonly kind: string } | null;
     return JSON.stringify(
-      object !== null && OPERATOR_KINDS.has(object.kind) ? reducedManifest(object) : object,
+      object !== null && OPERATOR_KINDS.has(object.kind) ? reducedManifest(object, KNOWN_PRODUCTS) : object,
     );
   });
-  expect(readManifests(documentsOf(saved.join("\n---\n")), new Problems())).toEqual(objects);
+  expect(
+    readManifests(documentsOf(saved.join("\n---\n")), new Problems(), { products: KNOWN_PRODUCTS }),
+  ).toEqual(objects);
   return objects;
 }
 

@@ -11,6 +11,7 @@ import { openScenario } from "../../../src/experiments/input/open-scenario.ts";
 import { withResultsFolder } from "../../../src/experiments/results/results-folder.ts";
 import { reducedModel } from "../../../src/kube/read/reduce/reduce-model.ts";
 import type { YamlPath } from "../../../src/kube/read/yaml-document.ts";
+import { KNOWN_PRODUCTS } from "../../../src/products/known-products.ts";
 import { EditedFiles } from "../../../src/remedies/fixes/files.ts";
 import { type Edit, keyOfManifest, manifestKey } from "../../../src/remedies/manifests/edits.ts";
 import { type FixFiles, fixFiles } from "../../../src/remedies/patch/fix-files.ts";
@@ -74,12 +75,15 @@ async function modelOf(files: EditedFiles): Promise<unknown> {
   const { name: _, objects, ...model } = compiled.model;
   const rankOf = ({ kind }: { kind: string }): number =>
     ["PriorityClass", "PodDisruptionBudget"].indexOf(kind);
-  return reducedModel({
-    ...model,
-    objectives,
-    clusters: model.clusters?.map((cluster) => ({ ...cluster, model: { ...cluster.model, name: "" } })),
-    objects: objects.toSorted((a, b) => rankOf(a) - rankOf(b)),
-  });
+  return reducedModel(
+    {
+      ...model,
+      objectives,
+      clusters: model.clusters?.map((cluster) => ({ ...cluster, model: { ...cluster.model, name: "" } })),
+      objects: objects.toSorted((a, b) => rankOf(a) - rankOf(b)),
+    },
+    KNOWN_PRODUCTS,
+  );
 }
 
 export const WEB = manifestKey("apps", "Deployment", "", "web");

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { loadManifests } from "../../../src/kube/read/manifests.ts";
 import { formatProblem, Problems } from "../../../src/kube/read/problems.ts";
+import { KNOWN_PRODUCTS } from "../../../src/products/known-products.ts";
 import { plainRenderer } from "../../../src/repository/render/plain.ts";
 import { memorySource } from "../../kube/helpers.ts";
 import { edited, messages } from "../../scenario/support.ts";
@@ -100,7 +101,9 @@ describe("a folder with a kustomization, in a command that does not render", () 
   };
   const load = (...paths: string[]): string[] => {
     const problems = new Problems();
-    const names = loadManifests(paths, memorySource(files), problems).map(({ metadata }) => metadata.name);
+    const names = loadManifests(paths, memorySource(files), problems, { products: KNOWN_PRODUCTS }).map(
+      ({ metadata }) => metadata.name,
+    );
     return [...names, ...problems.list().map(formatProblem)];
   };
 

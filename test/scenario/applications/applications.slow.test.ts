@@ -53,6 +53,8 @@ describe("detection", () => {
       mechanism: _,
       commit: _commit,
       replicationTimeoutUs: _timeout,
+      rank: _rank,
+      settingRows: _settingRows,
       ...spec
     } of BUILT_IN_PROFILES) {
       applicationProfile.parse({

@@ -3,6 +3,7 @@ import { present } from "../../../src/base/assert.ts";
 import { DAY, HOUR, MINUTE } from "../../../src/base/units/time.ts";
 import { simulate } from "../../../src/cluster/simulate.ts";
 import { stubOf } from "../../../src/kube/read/reduce/reduce.ts";
+import { KNOWN_PRODUCTS } from "../../../src/products/known-products.ts";
 import { company } from "../../outages/company.ts";
 import {
   BY_PLUGIN,
@@ -179,7 +180,7 @@ it.each([
     warningsOf(compiled([cluster(plugin()), store], { backup: BACKUP }, { failures }));
   const sized = (resources: object) => objectStore("2w", { instanceSidecarConfiguration: { resources } });
   expect(warningsWith(sized({}))).toEqual([]);
-  expect(warningsWith(stubOf(sized({ requests: { cpu: "1" } })))).toEqual([
+  expect(warningsWith(stubOf(sized({ requests: { cpu: "1" } }), KNOWN_PRODUCTS))).toEqual([
     expect.stringContaining("sidecar"),
   ]);
 });

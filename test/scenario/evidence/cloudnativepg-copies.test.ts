@@ -5,6 +5,7 @@ import { readManifests } from "../../../src/kube/read/manifests.ts";
 import { PodConfiguration } from "../../../src/kube/read/pod-configuration.ts";
 import { Problems } from "../../../src/kube/read/problems.ts";
 import { generatedDocument } from "../../../src/kube/read/yaml-document.ts";
+import { KNOWN_PRODUCTS } from "../../../src/products/known-products.ts";
 import { copiesShownFor } from "../../../src/scenario/evidence/cloudnativepg-copies.ts";
 import { reducedManifests } from "../../../src/scenario/init/piped.ts";
 import {
@@ -29,9 +30,9 @@ function shown(...manifests: object[]) {
 }
 
 function shownBy(manifests: readonly object[]) {
-  const configuration = new PodConfiguration();
+  const configuration = new PodConfiguration(KNOWN_PRODUCTS);
   const documents = documentsOf(manifests);
-  const objects = readManifests(documents, new Problems(), { configuration });
+  const objects = readManifests(documents, new Problems(), { products: KNOWN_PRODUCTS, configuration });
   const store = objects.find(({ kind, metadata }) => kind === "StatefulSet" && metadata.name === "db");
   const copies = present(copiesShownFor(present(store, "a store"), configuration), "its copies");
   const backups = copies.backups.map((backup) =>

@@ -1,7 +1,9 @@
 /** The flags of the Cluster Autoscaler in the manifests complete `autoscaling.nodes`. */
+
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.ts";
 import { reducedManifest } from "../../../src/kube/read/reduce/reduce.ts";
+import { KNOWN_PRODUCTS } from "../../../src/products/known-products.ts";
 import { app, company } from "../../outages/company.ts";
 
 const IMAGE = "registry.k8s.io/autoscaling/cluster-autoscaler:v1.36.0";
@@ -74,7 +76,7 @@ describe("the flags of the Cluster Autoscaler", () => {
 
   it("are kept in a reduced copy, unlike the other arguments", () => {
     const copy = autoscaler(["--max-nodes-total=4", "--token=secret"]).map((one) =>
-      reducedManifest({ ...one }),
+      reducedManifest({ ...one }, KNOWN_PRODUCTS),
     );
     expect(compiled(copy).autoscaling?.nodes?.autoscaler).toEqual(settingsOf(["--max-nodes-total=4"]));
     expect(JSON.stringify(copy)).not.toContain("secret");

@@ -3,6 +3,7 @@ import { readManifests } from "../../../src/kube/read/manifests.ts";
 import { PodConfiguration } from "../../../src/kube/read/pod-configuration.ts";
 import { Problems } from "../../../src/kube/read/problems.ts";
 import { generatedDocument } from "../../../src/kube/read/yaml-document.ts";
+import { KNOWN_PRODUCTS } from "../../../src/products/known-products.ts";
 import { withNamedServices } from "../../../src/scenario/evidence/named-services.ts";
 import { waitsToCopy } from "../../../src/scenario/init/copied-waits.ts";
 import { reducedManifests } from "../../../src/scenario/init/piped.ts";
@@ -355,8 +356,8 @@ describe("an init container", () => {
   it("still waits in a reduced copy, which lacks its command", () => {
     const objects = [...web(waiting("until nc -z add-on 80; do sleep 1; done")), ...addOn("hints")];
     const documents = objects.map((data) => generatedDocument("app.yaml", data));
-    const configuration = new PodConfiguration();
-    const read = readManifests(documents, new Problems(), { configuration });
+    const configuration = new PodConfiguration(KNOWN_PRODUCTS);
+    const read = readManifests(documents, new Problems(), { products: KNOWN_PRODUCTS, configuration });
     const waits = waitsToCopy({ objects: read, configuration });
     const copy = withNamedServices(reducedManifests(documents), waits);
     expect(found(copy, {}, { calls: [] })).toHaveLength(1);

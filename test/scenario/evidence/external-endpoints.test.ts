@@ -3,6 +3,7 @@ import { present } from "../../../src/base/assert.ts";
 import { simulate } from "../../../src/cluster/simulate.ts";
 import { managedEndpointOf } from "../../../src/kube/read/managed-endpoints.ts";
 import { reducedManifest } from "../../../src/kube/read/reduce/reduce.ts";
+import { KNOWN_PRODUCTS } from "../../../src/products/known-products.ts";
 import { app, company } from "../../outages/company.ts";
 import { object } from "./objects.ts";
 
@@ -48,7 +49,7 @@ describe("the endpoint of an external service", () => {
     [cache("db-001.abc.clustercfg"), undefined],
   ])("%s leads to %s, also in a reduced copy", (host, leadsTo) => {
     expect(managedEndpointOf(host)?.leadsTo).toBe(leadsTo);
-    const { externalName } = reducedManifest(alias(host)).spec as { externalName: string };
+    const { externalName } = reducedManifest(alias(host), KNOWN_PRODUCTS).spec as { externalName: string };
     expect(externalName).not.toContain("abc");
     expect(managedEndpointOf(externalName)).toEqual(managedEndpointOf(host));
   });

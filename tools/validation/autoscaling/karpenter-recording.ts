@@ -21,6 +21,7 @@ import type { Field } from "../../../src/kube/read/field.ts";
 import { conditionOf } from "../../../src/kube/read/kinds/pod.ts";
 import { readManifests } from "../../../src/kube/read/manifests.ts";
 import { formatProblem, Problems } from "../../../src/kube/read/problems.ts";
+import { KNOWN_PRODUCTS } from "../../../src/products/known-products.ts";
 import { type Json, UnreadableRecording } from "../decisions/recording.ts";
 
 const LISTS = ["nodePools", "nodeClaims", "nodes", "daemonSets", "podDisruptionBudgets", "pods"] as const;
@@ -74,6 +75,7 @@ export function recordedState({ input }: KarpenterRecording): { state: Karpenter
     [{ file: "input", data, positionOf: () => ({ line: 1, column: 1 }) }],
     problems,
     {
+      products: KNOWN_PRODUCTS,
       isSnapshot: true,
       onObject: (object, field) => fields.set(object, field),
     },

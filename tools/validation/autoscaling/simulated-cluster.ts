@@ -25,6 +25,7 @@ import { ResourceTable } from "../../../src/policies/framework/resources.ts";
 import { compileShape } from "../../../src/policies/framework/shape.ts";
 import { defaultProfile } from "../../../src/policies/profiles.ts";
 import { registryWith } from "../../../src/policies/registry.ts";
+import { KNOWN_PRODUCTS } from "../../../src/products/known-products.ts";
 import { UnreadableRecording } from "../decisions/recording.ts";
 import type { ClusterRecording, Json, RecordedGroup } from "./cluster-recording.ts";
 
@@ -157,7 +158,7 @@ function readObjects(items: readonly Json[], kind: string): KubernetesObject[] {
   const apiVersion = kind === "PodDisruptionBudget" ? "policy/v1" : "v1";
   const data = { apiVersion, kind: `${kind}List`, items };
   const document = { file: "objects", data, positionOf: () => ({ line: 1, column: 1 }) };
-  const read = readManifests([document], problems);
+  const read = readManifests([document], problems, { products: KNOWN_PRODUCTS });
   if (problems.hasErrors)
     throw new UnreadableRecording(problems.list().slice(0, 10).map(formatProblem).join("\n"));
   return read;

@@ -13,6 +13,7 @@ import type { LabelPredicate, PodInfo } from "../../../src/policies/framework/po
 import type { DisruptionBudget } from "../../../src/policies/framework/post-filter.ts";
 import { ResourceTable } from "../../../src/policies/framework/resources.ts";
 import { compileShape } from "../../../src/policies/framework/shape.ts";
+import { KNOWN_PRODUCTS } from "../../../src/products/known-products.ts";
 import { type Json, type Recording, UnreadableRecording } from "./recording.ts";
 
 export class RecordedCluster {
@@ -164,7 +165,7 @@ function objects(items: readonly Json[]) {
   const problems = new Problems();
   const data = { apiVersion: "v1", kind: "List", items };
   const document = { file: "objects", data, positionOf: () => ({ line: 1, column: 1 }) };
-  const read = readManifests([document], problems, { isSnapshot: true });
+  const read = readManifests([document], problems, { products: KNOWN_PRODUCTS, isSnapshot: true });
   // Ignore errors about host ports. The recorded pods were not validated, and some with hostNetwork have host
   // ports that the API server would reject.
   const errors = problems

@@ -2,6 +2,7 @@
  * Replays a recorded timeline of Kueue's admission. The simulator continues from its own decisions. After each
  * step, the events, the state of every Workload, the usage and the shares are compared.
  */
+
 import { parseQuantity } from "../../../src/base/units/quantity.ts";
 import { SECOND } from "../../../src/base/units/time.ts";
 import type { KubernetesObject } from "../../../src/kube/api/objects.ts";
@@ -13,6 +14,7 @@ import { amountOf } from "../../../src/policies/kueue/quota-tree.ts";
 import { settle } from "../../../src/policies/kueue/settle.ts";
 import { shareOf } from "../../../src/policies/kueue/shares.ts";
 import type { Workload } from "../../../src/policies/kueue/types.ts";
+import { KNOWN_PRODUCTS } from "../../../src/products/known-products.ts";
 import { Differences } from "../decisions/differences.ts";
 import { UnreadableRecording } from "../decisions/recording.ts";
 
@@ -170,6 +172,7 @@ function read(manifests: readonly unknown[]): KubernetesObject[] {
   const objects = readManifests(
     manifests.map((data) => ({ file: "", data, positionOf })),
     problems,
+    { products: KNOWN_PRODUCTS },
   );
   const error = problems.list().find(({ severity }) => severity === "error");
   if (error !== undefined) throw new UnreadableRecording(`${error.path}: ${error.message}`);

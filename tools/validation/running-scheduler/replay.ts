@@ -13,6 +13,7 @@ import { topOfHeap } from "../../../src/policies/framework/node-heap.ts";
 import type { ProfileSpec } from "../../../src/policies/framework/profile-spec.ts";
 import { type DryRun, leastHarmful } from "../../../src/policies/kubernetes/default-preemption.ts";
 import { registryWith } from "../../../src/policies/registry.ts";
+import { KNOWN_PRODUCTS } from "../../../src/products/known-products.ts";
 import { readSchedulerConfiguration } from "../../../src/scenario/scheduler-configuration.ts";
 import { Explainer, type Explanation } from "../../../src/snapshot/explain.ts";
 import { Differences } from "../decisions/differences.ts";
@@ -161,7 +162,11 @@ export function objectsOf(items: readonly Json[]): readonly KubernetesObject[] {
   const problems = new Problems();
   const data = { apiVersion: "v1", kind: "List", items };
   const document = { file: "objects", data, positionOf: () => ({ line: 1, column: 1 }) };
-  const objects = readManifests([document], problems, { schedulingOnly: true, onUnknown: () => {} });
+  const objects = readManifests([document], problems, {
+    products: KNOWN_PRODUCTS,
+    schedulingOnly: true,
+    onUnknown: () => {},
+  });
   if (problems.errorCount > 0) {
     throw new UnreadableRecording(problems.list().slice(0, 10).map(formatProblem).join("\n"));
   }

@@ -11,6 +11,7 @@ import type { ImportedScenario } from "../../../experiments/import/write-scenari
 import { modelledResources } from "../../../kube/read/resources.ts";
 import type { TraceFormat } from "../../../kube/traces/format.ts";
 import { TRACE_FORMATS } from "../../../kube/traces/formats.ts";
+import { KNOWN_PRODUCTS } from "../../../products/known-products.ts";
 import { EXIT } from "../exit.ts";
 import { parseFraction, positiveDuration, wholeNumber } from "../options.ts";
 import type { Run } from "../program.ts";
@@ -188,7 +189,9 @@ function show(
 
 /** Returns the resources that every cluster serves as shell assignments to `kinds`, in lines that fit the help. */
 function kindLines(): string[] {
-  const names = modelledResources().flatMap(({ plural, isStandard }) => (isStandard ? [plural] : []));
+  const names = modelledResources(KNOWN_PRODUCTS).flatMap(({ plural, isStandard }) =>
+    isStandard ? [plural] : [],
+  );
   const lines = names.join(",").match(/[^,].{0,63}(?=,|$)/g) ?? [];
   return lines.map((line, index) => `  kinds=${index === 0 ? "" : "$kinds,"}${line}`);
 }

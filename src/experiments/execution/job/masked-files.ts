@@ -5,6 +5,7 @@
  * A part is a comment, a column of a table, or a word of a value that a reduced copy lacks. For example, without its second
  * and third word, `postgres://app:s3cret@db` becomes `postgres://x:x@db`.
  */
+
 import { isMapping } from "../../../base/units/plain-data.ts";
 import { HEADER_LINE_MAX, recordsOf, SEPARATORS } from "../../../kube/read/csv.ts";
 import type { Mapping } from "../../../kube/read/operators/manifest.ts";
@@ -16,6 +17,7 @@ import {
   writtenScalars,
 } from "../../../kube/read/reduce/unread-text.ts";
 import { generatedDocument } from "../../../kube/read/yaml-document.ts";
+import { KNOWN_PRODUCTS } from "../../../products/known-products.ts";
 import { reducedManifests } from "../../../scenario/init/piped.ts";
 
 export interface FilePart {
@@ -72,7 +74,7 @@ export function maskedYaml(text: string): MaskedFile {
 function copyOf(object: Mapping): Mapping[] {
   return "kind" in object || !isMapping(object.metadata)
     ? reducedManifests([generatedDocument("", object)])
-    : [reducedManifest(object)];
+    : [reducedManifest(object, KNOWN_PRODUCTS)];
 }
 
 function passageOf({ path, value, start, end }: WrittenScalar, file: string): Passage | undefined {

@@ -12,6 +12,7 @@ import type { ExpansionContext, Operator } from "./operator.ts";
 export const ARGO_ROLLOUT: Operator = {
   group: "argoproj.io",
   kind: "Rollout",
+  rank: 180,
   assumes: "Argo Rollouts behave like Deployments, without canary steps or analysis",
   hasFullTemplates: true,
   fields: { other: ["blueGreen canary scaleDownDelaySeconds"] },

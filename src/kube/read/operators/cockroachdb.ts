@@ -15,6 +15,7 @@ import type { Operator } from "./operator.ts";
 export const COCKROACHDB_CLUSTER: Operator = {
   group: "crdb.cockroachlabs.com",
   kind: "CrdbCluster",
+  rank: 150,
   fields: { other: ["dataStore"] },
   paths: () => ({ replicas: ["spec", "nodes"] }),
   expand({ name, spec }) {

@@ -14,10 +14,10 @@ import { groupOf } from "../api-groups.ts";
 import { DNS_LABEL, expectFormat } from "../api-rules/names.ts";
 import type { Field } from "../field.ts";
 import { readMetadata } from "../kinds/metadata.ts";
+import type { KnownProducts } from "../products.ts";
 import { readOrLeaveOut } from "../unreadable.ts";
 import { type Manifest, type Mapping, patched } from "./manifest.ts";
-import type { CustomResource, ExpansionContext, Operator } from "./operator.ts";
-import { OPERATORS, operatorId } from "./registry.ts";
+import { type CustomResource, type ExpansionContext, type Operator, operatorId } from "./operator.ts";
 
 /** An object and the field that it was read from. */
 export interface ReadObject {
@@ -34,21 +34,19 @@ export interface ObjectStore extends Pick<ExpansionContext, "readsCopies" | "rea
   warn(field: Field, message: string): void;
 }
 
-const WITHOUT_KAFKA = {
-  KafkaNodePool: "its pods are missing",
-  KafkaTopic: "its replication factor is not used",
-};
-
 export class CustomResources {
   /** The manifests that operators read, by kind and then by `namespace/name`. The last definition wins. */
   readonly #manifests = new Map<string, Map<string, Field>>();
+  readonly #products: KnownProducts;
+
+  constructor(products: KnownProducts) {
+    this.#products = products;
+  }
 
   /** Returns true if the object is a custom resource that an operator reads. */
   add(object: Field, kind: string): boolean {
     const group = groupOf(object.at("apiVersion").value);
-    const isRead = OPERATORS.some(
-      (one) => one.group === group && (one.kind === kind || one.reads?.includes(kind)),
-    );
+    const isRead = this.#products.isReadByOperator(group, kind);
     if (!isRead && (kind !== "ConfigMap" || group !== "")) return false;
     const name = object.in("metadata", "name").value ?? object.line();
     const ofKind = this.#manifests.get(kind) ?? new Map();
@@ -57,20 +55,26 @@ export class CustomResources {
   }
 
   expand(store: ObjectStore): void {
-    if (OPERATORS.some(({ kind }) => this.#manifests.has(kind))) {
+    const { operators } = this.#products;
+    if (operators.some(({ kind }) => this.#manifests.has(kind))) {
       const given = Map.groupBy([...store.all()], ({ object }) => object.metadata.namespace);
-      for (const operator of OPERATORS) {
+      for (const operator of operators) {
         for (const field of this.#all(operator.kind).filter(
-          (one) => groupOf(one.at("apiVersion").value) === operator.group,
+          (resource) => groupOf(resource.at("apiVersion").value) === operator.group,
         ))
           this.#expand(operator, field, given.get(namespaceOf(field)) ?? [], store);
       }
     }
-    for (const [kind, effect] of Object.entries(WITHOUT_KAFKA)) {
+    for (const operator of operators) this.#warnOfStrayParts(operator, store);
+  }
+
+  #warnOfStrayParts({ kind: whole, parts }: Operator, store: ObjectStore): void {
+    if (parts === undefined) return;
+    for (const [kind, effect] of Object.entries(parts.effects)) {
       for (const part of this.#all(kind)) {
-        const cluster = part.in("metadata", "labels", "strimzi.io/cluster").value;
-        if (this.#manifests.get("Kafka")?.has(`${namespaceOf(part)}/${cluster}`) === true) continue;
-        store.warn(part.at("kind"), `a ${kind} without its Kafka is not simulated: ${effect}`);
+        const name = part.in("metadata", "labels", parts.label).value;
+        if (this.#manifests.get(whole)?.has(`${namespaceOf(part)}/${name}`) === true) continue;
+        store.warn(part.at("kind"), `a ${kind} without its ${whole} is not simulated: ${effect}`);
       }
     }
   }

@@ -33,6 +33,7 @@ export const ELASTIC_TIMERS = /fault_detection|publish\.timeout/;
 export const ECK_ELASTICSEARCH: Operator = {
   group: PREFIX,
   kind: "Elasticsearch",
+  rank: 60,
   fields: {
     other: ["nodeSets zoneAwareness"],
     closed: {
@@ -73,6 +74,7 @@ export const ECK_ELASTICSEARCH: Operator = {
 export const ECK_KIBANA: Operator = {
   group: "kibana.k8s.elastic.co",
   kind: "Kibana",
+  rank: 70,
   fields: { other: ["elasticsearchRef"] },
   paths: () => ({ replicas: ["spec", "count"], ...placementAt(["spec", "podTemplate", "spec"]) }),
   expand({ name, namespace, spec }) {

@@ -8,6 +8,8 @@ const PAUSED = "autoscaling.keda.sh/paused";
 export const KEDA_SCALED_OBJECT: Operator = {
   group: "keda.sh",
   kind: "ScaledObject",
+  // It scales the workloads of the other operators.
+  rank: 1000,
   fields: {
     text: ["containerName metricType"],
     other: ["triggers advanced horizontalPodAutoscalerConfig minReplicaCount maxReplicaCount"],

@@ -5,6 +5,7 @@ import type { Operator } from "./operator.ts";
 export const MINIO_TENANT: Operator = {
   group: "minio.min.io",
   kind: "Tenant",
+  rank: 130,
   fields: { other: ["pools servers volumesPerServer"] },
   // It has no `paths`, because editing a field cannot change the size of a pool.
   expand({ name, spec }) {

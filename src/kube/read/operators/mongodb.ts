@@ -24,6 +24,8 @@ const ADDRESS_KEYS = ["connectionString.standard", "connectionString.standardSrv
 export const MONGODB_COMMUNITY: Operator = {
   group: "mongodbcommunity.mongodb.com",
   kind: "MongoDBCommunity",
+  rank: 100,
+  plural: "mongodbcommunity",
   fields: { text: ["db connectionStringSecretName"], other: ["arbiters"] },
   paths: (workload, name) =>
     workload === name

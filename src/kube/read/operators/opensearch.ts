@@ -28,6 +28,7 @@ function openSearch(group: string, labelPrefix: string): Operator {
   return {
     group,
     kind: "OpenSearchCluster",
+    rank: 80,
     fields: { text: ["component diskSize"], other: ["nodePools dashboards general pdb"] },
     expand({ name, spec }, context) {
       const cluster = { [`${labelPrefix}/opensearch-cluster`]: name };

@@ -6,8 +6,19 @@ import type { Manifest, Mapping } from "./manifest.ts";
 export interface Operator {
   readonly group: string;
   readonly kind: string;
+  /** Resources are expanded in ascending rank, which orders their workloads. One that changes others' workloads comes last. */
+  readonly rank: number;
+  /** The name of the resource in the API, if that is not the usual plural of its kind. */
+  readonly plural?: string;
+  /** The label by which its pods name their resource, if that does not own them. */
+  readonly nameLabel?: string;
   /** Other kinds of the group that `expand` reads. */
   readonly reads?: readonly string[];
+  /**
+   * Set if some of these belong to one resource, whose name they have in `label`. Without that resource they get a warning,
+   * with the effect that is listed for their kind.
+   */
+  readonly parts?: { readonly label: string; readonly effects: Readonly<Record<string, string>> };
   /** What the expansion takes for granted, as a phrase for the list of assumptions. */
   readonly assumes?: string;
   /** Whether its pod templates are complete, so that the API server's validation applies to them unchanged. */
@@ -46,4 +57,9 @@ export interface ExpansionContext {
   patch(kind: string, name: string, patch: Mapping): void;
   /** Warns that a field is not simulated. `effect` says what happens instead. */
   warn(field: Field, what: string, effect: string): void;
+}
+
+/** Returns the value of the annotation that marks the workloads which stand in for an operator's. */
+export function operatorId({ kind, group }: Operator): string {
+  return `${kind}.${group}`;
 }

@@ -22,6 +22,7 @@ const PORT = 27_017;
 export const PERCONA_MONGODB: Operator = {
   group: "psmdb.percona.com",
   kind: "PerconaServerMongoDB",
+  rank: 110,
   fields: {
     text: ["antiAffinityTopologyKey"],
     other: ["sharding replsets configsvrReplSet hidden nonvoting mongos expose arbiter volumeSpec"],

@@ -17,6 +17,7 @@ const JOBSET = "jobset.sigs.k8s.io";
 export const LEADER_WORKER_SET: Operator = {
   group: "leaderworkerset.x-k8s.io",
   kind: "LeaderWorkerSet",
+  rank: 190,
   assumes: "a LeaderWorkerSet group serves while all its pods run, and only its lost pods are created again",
   hasFullTemplates: true,
   fields: { other: ["leaderWorkerTemplate leaderTemplate workerTemplate"] },
@@ -51,6 +52,7 @@ export const LEADER_WORKER_SET: Operator = {
 export const JOB_SET: Operator = {
   group: "jobset.x-k8s.io",
   kind: "JobSet",
+  rank: 200,
   assumes: "the Jobs of a JobSet start together, and finish or fail independently",
   hasFullTemplates: true,
   fields: { other: ["replicatedJobs"] },

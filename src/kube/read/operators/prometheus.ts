@@ -28,6 +28,7 @@ const RELOADER = {
 export const PROMETHEUS: Operator = {
   group: GROUP,
   kind: "Prometheus",
+  rank: 160,
   fields: { text: ["additionalLabelSelectors"], other: ["shards"] },
   paths: () => section(["spec"]),
   expand(resource, context) {
@@ -48,6 +49,7 @@ export const PROMETHEUS: Operator = {
 export const ALERTMANAGER: Operator = {
   group: GROUP,
   kind: "Alertmanager",
+  rank: 170,
   paths: () => section(["spec"]),
   expand: (resource) => [
     pods(resource, "alertmanager", `alertmanager-${resource.name}`, {

@@ -21,6 +21,7 @@ const NO_DEFAULT_SPREAD = "rabbitmq.com/disable-default-topology-spread-constrai
 export const RABBITMQ_CLUSTER: Operator = {
   group: "rabbitmq.com",
   kind: "RabbitmqCluster",
+  rank: 90,
   assumes:
     "RabbitMQ's pods stop at once in a drain, although their preStop hook waits until the quorum can spare them",
   fields: { other: ["override"] },

@@ -21,6 +21,7 @@ import type { Operator } from "./operator.ts";
 export const REDIS_FAILOVER: Operator = {
   group: "databases.spotahome.com",
   kind: "RedisFailover",
+  rank: 120,
   fields: { other: ["redis sentinel customConfig"] },
   paths: (workload) => section(["spec", workload.startsWith("rfs-") ? "sentinel" : "redis"]),
   expand({ name, metadata, spec }) {

@@ -1,6 +1,6 @@
 /** The operators whose custom resources are converted to built-in objects. */
+
 import { ARGO_ROLLOUT } from "./argo-rollouts.ts";
-import { CLOUDNATIVEPG_CLUSTER, CLOUDNATIVEPG_POOLER } from "./cloudnativepg.ts";
 import { COCKROACHDB_CLUSTER } from "./cockroachdb.ts";
 import { ECK_ELASTICSEARCH, ECK_KIBANA } from "./elastic.ts";
 import { KEDA_SCALED_OBJECT } from "./keda.ts";
@@ -8,7 +8,6 @@ import { MINIO_TENANT } from "./minio.ts";
 import { MONGODB_COMMUNITY } from "./mongodb.ts";
 import { OPENSEARCH_CLUSTERS } from "./opensearch.ts";
 import type { Operator } from "./operator.ts";
-import { CRUNCHY_POSTGRES_CLUSTER, ZALANDO_POSTGRESQL } from "./patroni.ts";
 import { PERCONA_MONGODB } from "./percona-mongodb.ts";
 import { JOB_SET, LEADER_WORKER_SET } from "./pod-groups.ts";
 import { ALERTMANAGER, PROMETHEUS } from "./prometheus.ts";
@@ -19,10 +18,6 @@ import { ZOOKEEPER_CLUSTER } from "./zookeeper.ts";
 
 /** Resources are expanded in this order. KEDA comes last, because it scales the workloads of the others. */
 export const OPERATORS: readonly Operator[] = [
-  CLOUDNATIVEPG_CLUSTER,
-  CLOUDNATIVEPG_POOLER,
-  ZALANDO_POSTGRESQL,
-  CRUNCHY_POSTGRES_CLUSTER,
   STRIMZI_KAFKA,
   ECK_ELASTICSEARCH,
   ECK_KIBANA,
@@ -41,8 +36,3 @@ export const OPERATORS: readonly Operator[] = [
   JOB_SET,
   KEDA_SCALED_OBJECT,
 ];
-
-/** Returns the value of the annotation that marks the workloads which stand in for an operator's. */
-export function operatorId({ kind, group }: Operator): string {
-  return `${kind}.${group}`;
-}

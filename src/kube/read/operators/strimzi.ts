@@ -45,6 +45,12 @@ interface Replication {
 export const STRIMZI_KAFKA: Operator = {
   group: "kafka.strimzi.io",
   kind: "Kafka",
+  rank: 50,
+  nameLabel: "strimzi.io/cluster",
+  parts: {
+    label: "strimzi.io/cluster",
+    effects: { KafkaNodePool: "its pods are missing", KafkaTopic: "its replication factor is not used" },
+  },
   reads: ["KafkaNodePool", "KafkaTopic"],
   assumes:
     "Strimzi's operator is running when a pod has to be created again, and does not spread a Kafka without ZooKeeper over its racks, as since 0.49",

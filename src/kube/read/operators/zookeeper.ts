@@ -18,6 +18,7 @@ import type { Operator } from "./operator.ts";
 export const ZOOKEEPER_CLUSTER: Operator = {
   group: "zookeeper.pravega.io",
   kind: "ZookeeperCluster",
+  rank: 140,
   fields: {
     text: ["storageType"],
     other: ["maxUnavailableReplicas"],

@@ -6,17 +6,20 @@ import { istioProxyConfig } from "../proxy-config.ts";
 /** Stands for text of which the simulation needs only to know that it is there. */
 export const PLACEHOLDER = "removed";
 
-const keys = (...patterns: string[]): RegExp =>
-  new RegExp(`^(?:${patterns.join("|").replaceAll(".", "\\.").replaceAll("*", ".*")})$`);
+export interface AnnotationRule {
+  /** Regular expressions, except that a dot stands for itself, and `*` for any text. */
+  readonly keys: readonly string[];
+  /** Returns the part of the value that is read. Without it, all is kept, so the value must never hold a credential. */
+  reduce?(text: string): string;
+}
 
 const NGINX = "nginx.ingress.kubernetes.io/";
 const ALB = "alb.ingress.kubernetes.io/";
 const NLB = "service.beta.kubernetes.io/aws-load-balancer-";
 
-/** A `*` in a key stands for any text. The first entry that matches applies. */
-const ANNOTATIONS: readonly (readonly [keys: RegExp, reduce: (text: string) => string])[] = [
-  [
-    keys(
+const ANNOTATIONS: readonly AnnotationRule[] = [
+  {
+    keys: [
       "seatrial.dev/*",
       "deployment.kubernetes.io/revision|controller.kubernetes.io/pod-deletion-cost",
       "batch.kubernetes.io/job-completion-index|helm.sh/hook|argocd.argoproj.io/hook",
@@ -28,7 +31,6 @@ const ANNOTATIONS: readonly (readonly [keys: RegExp, reduce: (text: string) => s
       "descheduler.alpha.kubernetes.io/(evict|prefer-no-eviction)",
       "scheduling.(k8s.io|volcano.sh)/group-name",
       "kueue.x-k8s.io/(job-min-parallelism|job-completions-equal-parallelism|admission-gated-by|podset-*-topology)",
-      "cnpg.io/(hibernation|reconciliationLoop|skipWalArchiving)",
       "autoscaling.keda.sh/paused(-replicas)?|*.sigs.k8s.io/exclusive-topology",
       "rabbitmq.com/disable-default-topology-spread-constraints",
       "external-dns(.alpha)?.kubernetes.io/(ttl|cloudflare-proxied|hostname|target)",
@@ -47,16 +49,15 @@ const ANNOTATIONS: readonly (readonly [keys: RegExp, reduce: (text: string) => s
       "config(.alpha|.beta)?.linkerd.io/proxy-((cpu|memory)-(request|limit)|enable-native-sidecar|await)",
       "dapr.io/(enabled|sidecar-(cpu|memory)-(request|limit))",
       "config.alpha.linkerd.io/proxy-wait-before-exit-seconds|balancer.linkerd.io/failure-accrual*",
-    ),
-    (text) => text,
-  ],
-  [keys(ISTIO_PROXY_CONFIG), (text) => JSON.stringify(istioProxyConfig(text))],
-  [keys(`${NGINX}rewrite-target`), (text) => text.replace(/^(?!\/).+|(?<=\?).+/s, PLACEHOLDER)],
-  [keys(`(${NLB}|${ALB})(target-group-)?attributes`), crossZoneAttribute],
-  [keys(`${NLB}subnets`), (text) => text.replace(/[^,]+/g, "subnet")],
-  [keys(`${ALB}actions.*`), reducedAction],
-  [
-    keys(
+    ],
+  },
+  { keys: [ISTIO_PROXY_CONFIG], reduce: (text) => JSON.stringify(istioProxyConfig(text)) },
+  { keys: [`${NGINX}rewrite-target`], reduce: (text) => text.replace(/^(?!\/).+|(?<=\?).+/s, PLACEHOLDER) },
+  { keys: [`(${NLB}|${ALB})(target-group-)?attributes`], reduce: crossZoneAttribute },
+  { keys: [`${NLB}subnets`], reduce: (text) => text.replace(/[^,]+/g, "subnet") },
+  { keys: [`${ALB}actions.*`], reduce: reducedAction },
+  {
+    keys: [
       "kubernetes.io/config.mirror",
       // These identify the cloud provider, or ask a webhook for a sidecar.
       `${NLB}*|cloud.google.com/*|networking.gke.io/*|service.beta.kubernetes.io/azure-*|*inject*`,
@@ -64,14 +65,25 @@ const ANNOTATIONS: readonly (readonly [keys: RegExp, reduce: (text: string) => s
       "istio.io/(rev|dataplane-mode)|(retry|timeout).linkerd.io/*",
       `${NGINX}(auth-url|default-backend|limit-(connections|rpm|rps)|mirror-target|server-alias|upstream-hash-by)`,
       `${NGINX}(permanent|temporal)-redirect|${ALB}conditions.*`,
-    ),
-    (text) => (/^(?:true|false|enabled|disabled|none|no|off|)$/i.test(text) ? text : PLACEHOLDER),
-  ],
+    ],
+    reduce: switchOrPlaceholder,
+  },
 ];
 
-/** Returns undefined for an annotation that is not allowed. */
-export function reducedAnnotation(key: string, text: string): string | undefined {
-  return ANNOTATIONS.find(([pattern]) => pattern.test(key))?.[1](text);
+/** The first rule that matches applies, and those of the products come first. An annotation without a rule is dropped. */
+export function annotationReducer(
+  ofProducts: readonly AnnotationRule[],
+): (key: string, text: string) => string | undefined {
+  const rules = [...ofProducts, ...ANNOTATIONS].map(({ keys, reduce = (text: string) => text }) => ({
+    pattern: new RegExp(`^(?:${keys.join("|").replaceAll(".", "\\.").replaceAll("*", ".*")})$`),
+    reduce,
+  }));
+  return (key, text) => rules.find(({ pattern }) => pattern.test(key))?.reduce(text);
+}
+
+/** For an annotation of which only the presence is read, unless it is switched off. */
+export function switchOrPlaceholder(text: string): string {
+  return /^(?:true|false|enabled|disabled|none|no|off|)$/i.test(text) ? text : PLACEHOLDER;
 }
 
 function crossZoneAttribute(attributes: string): string {

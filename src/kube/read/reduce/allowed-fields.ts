@@ -4,7 +4,7 @@
  * A name allows its field at any depth, but only below fields that are allowed too: `name` does not reach into `env`.
  * test/kube/reduce.slow.test.ts fails if a reader asks for a field that is missing here.
  */
-import { OPERATORS } from "../operators/registry.ts";
+import type { Operator } from "../operators/operator.ts";
 
 const names = (...lines: string[]): ReadonlySet<string> => new Set(lines.join(" ").split(" "));
 
@@ -150,18 +150,23 @@ export const PLACEHOLDER_FIELDS = names(
   "appArmorProfile.localhostProfile seLinuxOptions.user seLinuxOptions.role sysctls.value",
 );
 
-/** The further fields of custom resources that hold text: those that several operators read, and each one's own. */
-export const OPERATOR_TEXT_FIELDS = names(
-  "size storage storageClass roles",
-  ...OPERATORS.flatMap(({ fields }) => fields?.text ?? []),
-);
+/** The further fields of custom resources: those that several operators read, and each one's own. */
+export interface OperatorFields {
+  readonly text: ReadonlySet<string>;
+  /** Those that hold a number, a switch or more fields. */
+  readonly other: ReadonlySet<string>;
+  /** The free-form configuration in a custom resource or an operator's ConfigMap, and the settings that are read. */
+  readonly closed: ReadonlyMap<string, ReadonlySet<string>>;
+}
 
-/** Those that hold a number, a switch or more fields. */
-export const OPERATOR_FIELDS = names(
-  "instances enabled users pod podTemplate podMetadata podDisruptionBudget statefulSet persistence pvc additionalLabels",
-  "config",
-  ...OPERATORS.flatMap(({ fields }) => fields?.other ?? []),
-);
-
-/** The free-form configuration in a custom resource or an operator's ConfigMap, and the settings that are read. */
-export const OPERATOR_CLOSED_FIELDS = closed(...OPERATORS.map(({ fields }) => fields?.closed ?? {}));
+export function operatorFields(operators: readonly Operator[]): OperatorFields {
+  return {
+    text: names("size storage storageClass roles", ...operators.flatMap(({ fields }) => fields?.text ?? [])),
+    other: names(
+      "instances enabled users pod podTemplate podMetadata podDisruptionBudget statefulSet persistence pvc additionalLabels",
+      "config",
+      ...operators.flatMap(({ fields }) => fields?.other ?? []),
+    ),
+    closed: closed(...operators.map(({ fields }) => fields?.closed ?? {})),
+  };
+}

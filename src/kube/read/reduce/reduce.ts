@@ -13,22 +13,13 @@ import { groupOf } from "../api-groups.ts";
 import { autoscalerFlags, isClusterAutoscalerImage } from "../autoscaler-flags.ts";
 import { managedEndpointOf } from "../managed-endpoints.ts";
 import { patched } from "../operators/manifest.ts";
-import { OPERATORS } from "../operators/registry.ts";
+import type { KnownProducts } from "../products.ts";
 import { withRenewedStamp } from "../template-stamp.ts";
 import { writeYaml } from "../yaml.ts";
 import { announcerSettings } from "./address-announcers.ts";
-import { PLACEHOLDER, reducedAnnotation } from "./allowed-annotations.ts";
-import {
-  CLOSED_FIELDS,
-  DEVICE_MAPS,
-  FIELDS,
-  MAPS,
-  OPERATOR_CLOSED_FIELDS,
-  OPERATOR_FIELDS,
-  OPERATOR_TEXT_FIELDS,
-  PLACEHOLDER_FIELDS,
-} from "./allowed-fields.ts";
-import { backupSettings } from "./backup-settings.ts";
+import { PLACEHOLDER } from "./allowed-annotations.ts";
+import { CLOSED_FIELDS, DEVICE_MAPS, FIELDS, MAPS, PLACEHOLDER_FIELDS } from "./allowed-fields.ts";
+import { keptSettings } from "./kept-paths.ts";
 import { resolverSettings } from "./resolver-settings.ts";
 
 /** The first line of every file with reduced manifests. */
@@ -43,14 +34,19 @@ interface Place {
   readonly isItem?: boolean;
   /** True in a manifest that an operator reads. */
   readonly isCustom: boolean;
+  readonly products: KnownProducts;
 }
 
-export function reducedManifest(manifest: Mapping): Mapping {
-  return withBackupSettings(reducedObject(manifest, isReadByOperator(manifest)), manifest);
+export function reducedManifest(manifest: Mapping, products: KnownProducts): Mapping {
+  return withKeptSettings(
+    reducedObject(manifest, isReadByOperator(manifest, products), products),
+    manifest,
+    products,
+  );
 }
 
 /** Reduces an object that is not simulated to what its warning needs, and to what it shows of backups. */
-export function stubOf(manifest: Mapping): Mapping {
+export function stubOf(manifest: Mapping, products: KnownProducts): Mapping {
   const { apiVersion, kind, metadata, spec } = manifest;
   const { name, namespace } = isMapping(metadata) ? metadata : {};
   const updateMode =
@@ -63,21 +59,21 @@ export function stubOf(manifest: Mapping): Mapping {
     metadata: { ...(isScalar(name) && { name }), ...(isScalar(namespace) && { namespace }) },
     ...(isPassive && { spec: { updatePolicy: { updateMode } } }),
   };
-  return withBackupSettings(stub, manifest);
+  return withKeptSettings(stub, manifest, products);
 }
 
-function withBackupSettings(reduced: Mapping, original: Mapping): Mapping {
-  const spec = backupSettings(original);
+function withKeptSettings(reduced: Mapping, original: Mapping, products: KnownProducts): Mapping {
+  const spec = keptSettings(original, products);
   return spec === undefined ? reduced : { ...reduced, spec: patched(reduced.spec, spec) };
 }
 
 /** Reduces an operator's resource, also one that has no kind because it is an item of a typed list. */
-export function reducedCustomResource(resource: object): Mapping {
-  return reducedObject({ ...resource }, true);
+export function reducedCustomResource(resource: object, products: KnownProducts): Mapping {
+  return reducedObject({ ...resource }, true, products);
 }
 
-function reducedObject(manifest: Mapping, isCustom: boolean): Mapping {
-  return withRenewedStamp(reducedMapping(manifest, { parent: "", key: "", isCustom }), manifest);
+function reducedObject(manifest: Mapping, isCustom: boolean, products: KnownProducts): Mapping {
+  return withRenewedStamp(reducedMapping(manifest, { parent: "", key: "", isCustom, products }), manifest);
 }
 
 /** Returns the text of a file with manifests that have been reduced. */
@@ -85,13 +81,11 @@ export function reducedYaml(manifests: readonly unknown[]): string {
   return `# ${REDUCED_NOTICE}\n${manifests.map((manifest) => writeYaml(manifest)).join("---\n")}`;
 }
 
-/** Zalando's operator can have its configuration in a ConfigMap. */
-export function isReadByOperator({ apiVersion, kind }: Mapping): boolean {
+/** An operator can have its configuration in a ConfigMap. */
+export function isReadByOperator({ apiVersion, kind }: Mapping, products: KnownProducts): boolean {
   const group = groupOf(apiVersion);
   if (group === "") return kind === "ConfigMap";
-  return OPERATORS.some(
-    (one) => one.group === group && (one.kind === kind || one.reads?.includes(String(kind))),
-  );
+  return products.isReadByOperator(group, String(kind));
 }
 
 /** Returns undefined if nothing of the value is kept. */
@@ -140,21 +134,22 @@ function autoscalerArguments({ image, command, args }: Mapping): Mapping {
 }
 
 function reducedMember(key: string, value: unknown, place: Place): unknown {
-  const { isCustom, isItem = false } = place;
+  const { isCustom, isItem = false, products } = place;
+  const { closed } = products.operatorFields;
   const path = `${place.parent}.${place.key}`;
   if (place.key === "annotations")
-    return isScalar(value) ? reducedAnnotation(key, String(value ?? "")) : undefined;
+    return isScalar(value) ? products.reducedAnnotation(key, String(value ?? "")) : undefined;
   const endpoint = key === "externalName" && typeof value === "string" && managedEndpointOf(value);
   if (endpoint) return endpoint.standIn;
   if (PLACEHOLDER_FIELDS.has(`${place.key}.${key}`)) return placeholderFor(value, place);
   if (!isItem && isMapping(value) && DEVICE_MAPS.has(place.key) && key !== "requests")
-    return reducedValue(value, { parent: place.key, key: "*", isCustom });
+    return reducedValue(value, { parent: place.key, key: "*", isCustom, products });
   const members =
     CLOSED_FIELDS.get(place.key) ??
     CLOSED_FIELDS.get(path) ??
-    (isCustom ? (OPERATOR_CLOSED_FIELDS.get(place.key) ?? OPERATOR_CLOSED_FIELDS.get(path)) : undefined);
+    (isCustom ? (closed.get(place.key) ?? closed.get(path)) : undefined);
   const isAllowed = members?.has(key) ?? isListed(key, place);
-  return isAllowed ? reducedValue(value, { parent: place.key, key, isCustom }) : undefined;
+  return isAllowed ? reducedValue(value, { parent: place.key, key, isCustom, products }) : undefined;
 }
 
 function isScalar(value: unknown): boolean {
@@ -165,7 +160,8 @@ function isListed(key: string, place: Place): boolean {
   const path = `${place.key}.${key}`;
   // The pods of a snapshot show the state of a custom resource.
   if (place.isCustom && path === ".status") return false;
-  if (place.isCustom && (OPERATOR_FIELDS.has(key) || OPERATOR_TEXT_FIELDS.has(key))) return true;
+  const { text, other } = place.products.operatorFields;
+  if (place.isCustom && (other.has(key) || text.has(key))) return true;
   return FIELDS.has(key) || FIELDS.has(path) || CLOSED_FIELDS.has(key) || CLOSED_FIELDS.has(path);
 }
 
@@ -177,11 +173,11 @@ function placeholderFor(value: unknown, { parent }: Place): unknown {
 }
 
 /** No schema limits a custom resource, so any of its fields may hold a connection string or a whole file. */
-function isOperatorText(text: string, { parent, key }: Place): boolean {
+function isOperatorText(text: string, { parent, key, products }: Place): boolean {
   if (/^(?:true|false|on|off|quorum)$/.test(text)) return true;
   // The one line that is read from the configuration of a RedisFailover.
   if (key === "customConfig") return /^down-after-milliseconds \d+$/.test(text);
   // The target of a KEDA trigger is a quantity.
   if (parent === "metadata" && key === "value") return /^[\d.]+(?:m|[kKMGT]i?)?$/.test(text);
-  return !OPERATOR_FIELDS.has(key) && !/[\s=]|:\/\//.test(text.replaceAll(", ", ","));
+  return !products.operatorFields.other.has(key) && !/[\s=]|:\/\//.test(text.replaceAll(", ", ","));
 }

@@ -17,9 +17,9 @@ import { defaultClassOf } from "../../../kube/api/storage.ts";
 import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../../kube/api/well-known.ts";
 import type { Mapping } from "../../../kube/read/operators/manifest.ts";
 import { ASSUMED_PROVISIONER } from "../../../kube/read/storage.ts";
+import { CLOUDNATIVEPG } from "../../../products/cloudnativepg/profiles.ts";
+import { PATRONI } from "../../../products/patroni/profiles.ts";
 import { dataStoreKind, imageName } from "../../../scenario/applications/data-stores.ts";
-import { CLOUDNATIVEPG } from "../../../scenario/applications/profiles/cloudnativepg.ts";
-import { PATRONI } from "../../../scenario/applications/profiles/patroni.ts";
 import { STANDALONE } from "../../../scenario/applications/single-stores.ts";
 import type { Edit, WrittenObject } from "../../manifests/edits.ts";
 import {

@@ -3,15 +3,16 @@
  * document up to 9 s. The profile assumes a replica of every range on every node, which is exact for three nodes.
  */
 
-import type { Profile } from "../mechanism.ts";
+import type { BuiltInProfile } from "../built-in-profile.ts";
+import { starts } from "../patterns.ts";
 import { COCKROACHDB_PROCEDURES } from "../procedures/sharded.ts";
-import { starts } from "./patterns.ts";
 
 const SIGNS = [starts("cockroach start"), "^port 26257$", "--join[= ]"];
 
-export const COCKROACHDB: Profile = {
+export const COCKROACHDB: BuiltInProfile = {
   name: "cockroachdb",
   title: "CockroachDB",
+  rank: 210,
   sources: [
     "https://github.com/cockroachdb/cockroach: pkg/base/config.go",
     "https://github.com/cockroachdb/helm-charts",

@@ -3,16 +3,17 @@
  * and only since version 1.10 (Server.Leave). Pre-vote came with version 1.20. The promotion time is an estimate. Stale
  * reads and DNS, which continue without a leader, are not modelled.
  */
-import type { Profile } from "../mechanism.ts";
+import type { BuiltInProfile } from "../built-in-profile.ts";
+import { starts } from "../patterns.ts";
 import { CONSUL_PROCEDURES } from "../procedures/coordination.ts";
 import { hashicorpRaft } from "./hashicorp-raft.ts";
-import { starts } from "./patterns.ts";
 
 const SIGNS = [starts("consul agent"), "^port 8300$", "bootstrap[-_]expect"];
 
-export const CONSUL: Profile = {
+export const CONSUL: BuiltInProfile = {
   name: "consul",
   title: "Consul",
+  rank: 190,
   sources: [
     "https://github.com/hashicorp/consul: agent/consul/config.go (DefaultRaftMultiplier)",
     "https://github.com/hashicorp/consul-k8s",

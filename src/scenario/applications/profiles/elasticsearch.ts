@@ -6,9 +6,10 @@
  * of the old one, and removes no node before its first cluster state has been published. That waits for the lost node
  * until `cluster.publish.timeout`. A node without `node.roles` has every role. The promotion time is an estimate.
  */
-import { between, exactly, mechanism, type Profile } from "../mechanism.ts";
+import type { BuiltInProfile } from "../built-in-profile.ts";
+import { between, exactly, mechanism } from "../mechanism.ts";
+import { starts } from "../patterns.ts";
 import { ELASTICSEARCH_PROCEDURES } from "../procedures/sharded.ts";
-import { starts } from "./patterns.ts";
 
 const IMAGE = "(^|/)(elasticsearch(-oss)?|opensearch)$";
 
@@ -33,9 +34,10 @@ const SIGNS = [
   "discovery[._]seed_hosts|initial_(master|cluster_manager)_nodes|SEARCH_CLUSTER_MASTER_HOSTS=",
 ];
 
-export const ELASTICSEARCH: Profile = {
+export const ELASTICSEARCH: BuiltInProfile = {
   name: "elasticsearch",
   title: "Elasticsearch",
+  rank: 110,
   sources: [
     "https://www.elastic.co/docs: Cluster fault detection",
     "https://github.com/elastic/cloud-on-k8s",

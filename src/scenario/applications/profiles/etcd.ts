@@ -3,9 +3,9 @@
  * promotion time is an estimate.
  */
 
-import type { ApplicationProfile } from "../../schema/applications.ts";
+import type { BuiltInProfile } from "../built-in-profile.ts";
+import { starts } from "../patterns.ts";
 import { ETCD_PROCEDURES } from "../procedures/coordination.ts";
-import { starts } from "./patterns.ts";
 
 const SIGNS = [
   starts("etcd(?= +(\\\\ *)?-|\\s*$)"),
@@ -13,9 +13,10 @@ const SIGNS = [
   "^ETCD_INITIAL_CLUSTER=|--initial-cluster[= ]|^\\s*initial-cluster:",
 ];
 
-export const ETCD: ApplicationProfile = {
+export const ETCD: BuiltInProfile = {
   name: "etcd",
   title: "etcd",
+  rank: 100,
   sources: ["https://etcd.io/docs/v3.5/tuning/", "https://etcd.io/docs/v3.5/op-guide/failures/"],
   procedures: ETCD_PROCEDURES,
   workloads: [

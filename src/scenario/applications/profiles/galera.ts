@@ -4,15 +4,17 @@
  * after `evs.suspect_timeout`, or at the latest after `evs.inactive_timeout`. Galera has no leader, so the simulated one
  * costs the same time as any other member. The time to install the new view is an estimate.
  */
-import { exactly, mechanism, type Profile } from "../mechanism.ts";
+import type { BuiltInProfile } from "../built-in-profile.ts";
+import { exactly, mechanism } from "../mechanism.ts";
+import { starts } from "../patterns.ts";
 import { GALERA_PROCEDURES } from "../procedures/mysql.ts";
-import { starts } from "./patterns.ts";
 
 const SIGNS = [starts("mysqld|mariadbd"), "^port 4567$", "gcomm://"];
 
-export const GALERA: Profile = {
+export const GALERA: BuiltInProfile = {
   name: "galera",
   title: "Galera",
+  rank: 50,
   sources: [
     "https://mariadb.com/docs/galera-cluster/reference/wsrep-variable-details/wsrep_provider_options",
   ],

@@ -2,11 +2,12 @@
  * The write path of Loki and Mimir. A distributor needs two of a series' three ingesters. Zone-aware ingesters
  * are three StatefulSets that form one set.
  */
-import type { ApplicationProfile } from "../../schema/applications.ts";
+import type { BuiltInProfile } from "../built-in-profile.ts";
 
-export const INGESTERS: ApplicationProfile = {
+export const INGESTERS: BuiltInProfile = {
   name: "ingesters",
   title: "Loki or Mimir ingesters",
+  rank: 230,
   sources: [
     "https://github.com/grafana/mimir: docs/sources/mimir/configure/configure-zone-aware-replication.md",
     "https://github.com/grafana/loki: production/helm/loki",

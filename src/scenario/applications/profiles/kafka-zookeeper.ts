@@ -3,10 +3,10 @@
  * silent broker is noticed when its session expires, 18 s after a heartbeat, and heartbeats are 6 s apart. The
  * promotion time is an estimate.
  */
-import type { Profile } from "../mechanism.ts";
+import type { BuiltInProfile } from "../built-in-profile.ts";
 import { PARTITION_MECHANISM, RACKS_ARE_ZONES } from "../partitions.ts";
+import { CHART_NAME, starts } from "../patterns.ts";
 import { KAFKA_PROCEDURES } from "../procedures/brokers.ts";
-import { CHART_NAME, starts } from "./patterns.ts";
 
 const SIGNS = [
   starts("kafka-server-start\\S*|kafka\\.Kafka"),
@@ -14,9 +14,10 @@ const SIGNS = [
   "^\\s*(KAFKA_(CFG_)?)?(broker[._]id|advertised[._]listeners)=",
 ];
 
-export const KAFKA_ZOOKEEPER: Profile = {
+export const KAFKA_ZOOKEEPER: BuiltInProfile = {
   name: "kafka-zookeeper",
   title: "Kafka on ZooKeeper",
+  rank: 90,
   sources: ["https://github.com/apache/kafka: ZK_SESSION_TIMEOUT_MS, before version 4"],
   assumes: "writes wait for all in-sync replicas, in many even partitions",
   procedures: KAFKA_PROCEDURES,

@@ -3,10 +3,10 @@
  * heartbeats are 2 s apart. The same time is used for a lost controller, whose election is faster, because its
  * partitions wait for the fencing.
  */
-import type { Profile } from "../mechanism.ts";
+import type { BuiltInProfile } from "../built-in-profile.ts";
 import { PARTITION_MECHANISM, RACKS_ARE_ZONES } from "../partitions.ts";
+import { CHART_NAME, starts } from "../patterns.ts";
 import { KAFKA_PROCEDURES } from "../procedures/brokers.ts";
-import { CHART_NAME, starts } from "./patterns.ts";
 
 const SIGNS = [
   starts("kafka-server-start\\S*|kafka\\.Kafka"),
@@ -14,9 +14,10 @@ const SIGNS = [
   "controller[._]quorum[._](voters|bootstrap)",
 ];
 
-export const KAFKA: Profile = {
+export const KAFKA: BuiltInProfile = {
   name: "kafka",
   title: "Kafka",
+  rank: 70,
   sources: [
     "https://kafka.apache.org/documentation/: broker.session.timeout.ms, broker.heartbeat.interval.ms, controller.quorum.election.timeout.ms",
     "https://github.com/strimzi/strimzi-kafka-operator: Labels.java",

@@ -1,12 +1,13 @@
 /** Any other StatefulSet whose members list each other. Its timers are unknown, so those of etcd stand in. */
 
-import type { ApplicationProfile } from "../../schema/applications.ts";
+import type { BuiltInProfile } from "../built-in-profile.ts";
 import { LISTS_ITS_MEMBERS } from "../peers.ts";
 import { ETCD } from "./etcd.ts";
 
-export const LISTED_MEMBERS: ApplicationProfile = {
+export const LISTED_MEMBERS: BuiltInProfile = {
   name: "listed-members",
   title: "a quorum",
+  rank: 1000,
   sources: ["https://etcd.io/docs/v3.5/op-guide/clustering/"],
   assumes: "its members list each other in their arguments, and elect a leader as fast as etcd",
   procedures: [],

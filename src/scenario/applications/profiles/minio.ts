@@ -4,15 +4,16 @@
  * server holds at least two drives of a set, up to eight servers.
  */
 
-import type { Profile } from "../mechanism.ts";
+import type { BuiltInProfile } from "../built-in-profile.ts";
+import { starts } from "../patterns.ts";
 import { MINIO_PROCEDURES } from "../procedures/leaderless.ts";
-import { starts } from "./patterns.ts";
 
 const SIGNS = [starts("minio server"), "^port 9000$", "https?://\\S*\\{\\d+\\.\\.\\.\\d+\\}"];
 
-export const MINIO: Profile = {
+export const MINIO: BuiltInProfile = {
   name: "minio",
   title: "MinIO",
+  rank: 220,
   sources: [
     "https://github.com/minio/minio: cmd/erasure.go (defaultWQuorum), internal/config/storageclass (DefaultParityBlocks)",
   ],

@@ -6,10 +6,12 @@
  *
  * The default write concern is `majority`, except with an arbiter, where it is 1. The promotion time is an estimate.
  */
+
 import { SECOND } from "../../../base/units/time.ts";
-import { between, distributionOf, exactly, mechanism, type Profile } from "../mechanism.ts";
+import type { BuiltInProfile } from "../built-in-profile.ts";
+import { between, distributionOf, exactly, mechanism } from "../mechanism.ts";
+import { CHART_NAME, starts } from "../patterns.ts";
 import { MONGODB_PROCEDURES } from "../procedures/mongodb.ts";
-import { CHART_NAME, starts } from "./patterns.ts";
 
 /** The default of replElectionTimeoutOffsetLimitFraction. */
 const ELECTION_OFFSET = 0.15;
@@ -22,9 +24,10 @@ const SIGNS = [
   "--replSet[= ]|replSetName|^MONGODB_REPLICA_SET_MODE=|^MONGODB_INITIAL_PRIMARY_HOST=",
 ];
 
-export const MONGODB: Profile = {
+export const MONGODB: BuiltInProfile = {
   name: "mongodb",
   title: "MongoDB replica set",
+  rank: 160,
   sources: [
     "https://www.mongodb.com/docs/manual/core/replica-set-elections/",
     "https://www.mongodb.com/docs/manual/reference/write-concern/",

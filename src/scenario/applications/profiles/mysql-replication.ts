@@ -1,10 +1,11 @@
 /** MySQL or MariaDB with asynchronous replicas. Nothing promotes a replica. */
-import type { ApplicationProfile } from "../../schema/applications.ts";
+import type { BuiltInProfile } from "../built-in-profile.ts";
 import { MYSQL_REPLICATION_PROCEDURES } from "../procedures/mysql.ts";
 
-export const MYSQL_REPLICATION: ApplicationProfile = {
+export const MYSQL_REPLICATION: BuiltInProfile = {
   name: "mysql-replication",
   title: "MySQL replication",
+  rank: 60,
   sources: ["https://github.com/bitnami/charts: bitnami/mysql, bitnami/mariadb"],
   procedures: MYSQL_REPLICATION_PROCEDURES,
   workloads: [

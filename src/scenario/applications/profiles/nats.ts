@@ -3,15 +3,16 @@
  * profile applies.
  */
 
-import type { ApplicationProfile } from "../../schema/applications.ts";
+import type { BuiltInProfile } from "../built-in-profile.ts";
+import { starts } from "../patterns.ts";
 import { NATS_PROCEDURES } from "../procedures/brokers.ts";
-import { starts } from "./patterns.ts";
 
 const SIGNS = [starts("nats-server"), "^port 6222$", "nats(-route)?://\\S+:6222"];
 
-export const NATS: ApplicationProfile = {
+export const NATS: BuiltInProfile = {
   name: "nats",
   title: "NATS JetStream",
+  rank: 200,
   sources: ["https://github.com/nats-io/nats-server: server/raft.go", "https://github.com/nats-io/k8s"],
   assumes: "its streams have a replica on every server",
   procedures: NATS_PROCEDURES,

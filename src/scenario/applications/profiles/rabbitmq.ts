@@ -4,18 +4,20 @@
  * up a silent node after 75 % to 125 % of `net_ticktime`, and notices a closed connection at once. The promotion time
  * is an estimate.
  */
-import { distributionOf, exactly, mechanism, type Profile } from "../mechanism.ts";
+import type { BuiltInProfile } from "../built-in-profile.ts";
+import { distributionOf, exactly, mechanism } from "../mechanism.ts";
+import { starts } from "../patterns.ts";
 import { RABBITMQ_PROCEDURES } from "../procedures/brokers.ts";
-import { starts } from "./patterns.ts";
 
 /** The key in rabbitmq.conf, or that of the library aten in advanced.config or among Erlang's arguments. */
 const POLL_INTERVAL = "(?:adaptive_failure_detector\\.|\\baten\\b[^\\]]*?\\b)poll_interval";
 
 const SIGNS = [starts("rabbitmq-server"), "^port 25672$", "cluster_formation\\."];
 
-export const RABBITMQ: Profile = {
+export const RABBITMQ: BuiltInProfile = {
   name: "rabbitmq",
   title: "RabbitMQ",
+  rank: 120,
   sources: [
     "https://www.rabbitmq.com/docs/quorum-queues",
     "https://www.rabbitmq.com/docs/partitions",

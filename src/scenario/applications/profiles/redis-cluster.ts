@@ -8,18 +8,21 @@
  * then miss it, because a process that had ended was noticed later than a silent node. A master hands over only if it is
  * configured to.
  */
+
 import { SECOND } from "../../../base/units/time.ts";
-import { distributionOf, mechanism, type Profile } from "../mechanism.ts";
-import { CHART_NAME, starts } from "./patterns.ts";
+import type { BuiltInProfile } from "../built-in-profile.ts";
+import { distributionOf, mechanism } from "../mechanism.ts";
+import { CHART_NAME, starts } from "../patterns.ts";
 
 /** NODE_CONNECTION_RETRIES_PER_TIMEOUT */
 const RECONNECTS_PER_TIMEOUT = 10;
 
 const SIGNS = [starts("(redis|valkey|keydb)-server"), "^port (6379|16379)$", "cluster-enabled\\W+yes"];
 
-export const REDIS_CLUSTER: Profile = {
+export const REDIS_CLUSTER: BuiltInProfile = {
   name: "redis-cluster",
   title: "Redis Cluster",
+  rank: 130,
   sources: [
     "https://github.com/redis/redis: redis.conf",
     "https://github.com/valkey-io/valkey: src/cluster_legacy.c",

@@ -1,10 +1,11 @@
 /** Redis or Valkey with replicas but without Sentinel. Nothing promotes a replica. */
-import type { ApplicationProfile } from "../../schema/applications.ts";
+import type { BuiltInProfile } from "../built-in-profile.ts";
 import { REDIS_REPLICATION_PROCEDURES } from "../procedures/redis.ts";
 
-export const REDIS_REPLICATION: ApplicationProfile = {
+export const REDIS_REPLICATION: BuiltInProfile = {
   name: "redis-replication",
   title: "Redis replication",
+  rank: 150,
   sources: ["https://github.com/bitnami/charts: bitnami/redis"],
   asyncOnly: true,
   procedures: REDIS_REPLICATION_PROCEDURES,

@@ -3,13 +3,14 @@
  * `down-after-milliseconds`. The promotion time was measured (tools/recordings/failover). A master that is
  * cut off keeps accepting writes unless `min-replicas-to-write` is set.
  */
-import type { ApplicationProfile } from "../../schema/applications.ts";
+import type { BuiltInProfile } from "../built-in-profile.ts";
+import { CHART_NAME } from "../patterns.ts";
 import { REDIS_SENTINEL_PROCEDURES } from "../procedures/redis.ts";
-import { CHART_NAME } from "./patterns.ts";
 
-export const REDIS_SENTINEL: ApplicationProfile = {
+export const REDIS_SENTINEL: BuiltInProfile = {
   name: "redis-sentinel",
   title: "Redis with Sentinel",
+  rank: 140,
   sources: [
     "https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/",
     "https://github.com/bitnami/charts: bitnami/redis",

@@ -3,16 +3,17 @@
  * external storage, the holder of a lock there is active, and needs no other Vault pod. The lock's lifetime and the
  * promotion time are estimates.
  */
-import type { Profile } from "../mechanism.ts";
+import type { BuiltInProfile } from "../built-in-profile.ts";
+import { starts } from "../patterns.ts";
 import { VAULT_PROCEDURES } from "../procedures/coordination.ts";
 import { hashicorpRaft } from "./hashicorp-raft.ts";
-import { starts } from "./patterns.ts";
 
 const SIGNS = [starts("(vault|bao) server"), "^port 8201$", '^\\s*storage "raft"'];
 
-export const VAULT: Profile = {
+export const VAULT: BuiltInProfile = {
   name: "vault",
   title: "Vault",
+  rank: 180,
   sources: [
     "https://developer.hashicorp.com/vault/docs/configuration/storage/raft",
     "https://github.com/hashicorp/vault-helm",

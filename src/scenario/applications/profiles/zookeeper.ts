@@ -3,9 +3,9 @@
  * tick. The promotion time was measured (tools/recordings/failover).
  */
 
-import type { ApplicationProfile } from "../../schema/applications.ts";
+import type { BuiltInProfile } from "../built-in-profile.ts";
+import { starts } from "../patterns.ts";
 import { ZOOKEEPER_PROCEDURES } from "../procedures/coordination.ts";
-import { starts } from "./patterns.ts";
 
 const SIGNS = [
   starts(
@@ -15,9 +15,10 @@ const SIGNS = [
   "^ZOO(KEEPER)?_SERVERS=|^\\s*server\\.\\d+=\\S+:\\d+:\\d+",
 ];
 
-export const ZOOKEEPER: ApplicationProfile = {
+export const ZOOKEEPER: BuiltInProfile = {
   name: "zookeeper",
   title: "ZooKeeper",
+  rank: 80,
   sources: ["https://zookeeper.apache.org/doc/current/zookeeperAdmin.html"],
   procedures: ZOOKEEPER_PROCEDURES,
   workloads: [

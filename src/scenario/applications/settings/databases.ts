@@ -3,13 +3,15 @@ import { cumsum, range, sum } from "d3-array";
 import { ROLES } from "../../../cluster/applications/rules/model.ts";
 import { majorityOf } from "../../../cluster/applications/rules/quorum.ts";
 import { keyOfAny } from "../workloads.ts";
-import { OFF, ON, type SettingsText } from "./reader.ts";
+import { OFF, ON } from "./reader.ts";
 import {
+  asynchronous,
   barredMembers,
   type Finding,
   fewCandidates,
   ifSet,
   inClients,
+  isAsync,
   loses,
   mayStop,
   minorityOf,
@@ -21,113 +23,7 @@ import {
   withoutFailover,
 } from "./row.ts";
 
-const POSTGRESQL = ["patroni", "cloudnativepg", "repmgr", "postgresql-replication"];
 const REDIS = ["redis-sentinel", "redis-replication", "redis-cluster"];
-
-export const POSTGRESQL_ROWS: readonly SettingRow[] = [
-  {
-    profiles: ["patroni"],
-    source: "https://github.com/patroni/patroni: docs/replication_modes.rst",
-    find(store) {
-      const { own, rule, resource } = store;
-      // The expansion of an operator's resource has read these.
-      if (isAsync(store) || resource !== undefined) return undefined;
-      if (own.word("synchronous_mode_strict", ON) && !own.word("synchronous_mode", [...ON, "quorum"]))
-        return asynchronous("synchronous_mode_strict without synchronous_mode");
-      const count = own.count("synchronous_node_count") ?? 1;
-      const replicas = Math.min(count, store.holders - 1);
-      // Strict mode insists on one standby, however many are wanted.
-      if (replicas <= (rule.replication?.replicas ?? 1) || rule.replication?.mode !== "semiSync")
-        return undefined;
-      return {
-        ...stops(`synchronous_node_count=${count}`, "commits wait until a lost standby is dropped"),
-        rule: { replication: { mode: "semiSync", replicas } },
-      };
-    },
-  },
-  {
-    profiles: POSTGRESQL,
-    source: "https://www.postgresql.org/docs/current/runtime-config-replication.html",
-    find(store) {
-      const { own, holders } = store;
-      const isNamed = own.has(/synchronous_standby_names[ "']*[=:] *["']*[\w*]/);
-      const stated = own.count("num_synchronous_replicas|synchronous_standby_names(?:\\W+(?:any|first))?");
-      const replicas = stated ?? Number(isNamed);
-      if (!isAsync(store) || replicas === 0 || localCommit(own)) return undefined;
-      const effect = `commits block without ${replicas} of its standbys`;
-      // A list that the user wrote may name only some standbys. Bitnami's variable names them all.
-      const rule =
-        isNamed || replicas >= holders ? undefined : ({ replication: { mode: "sync", replicas } } as const);
-      return {
-        ...stops("synchronous_standby_names", effect, holders - 1 - replicas),
-        rule,
-        worse: waitingFor(store, replicas),
-      };
-    },
-  },
-  {
-    profiles: POSTGRESQL,
-    source: "https://www.postgresql.org/docs/current/runtime-config-wal.html#GUC-SYNCHRONOUS-COMMIT",
-    find: (store) =>
-      !isAsync(store) && (localCommit(store.own) ?? inClients(store, ({ text }) => localCommit(text))),
-  },
-  {
-    profiles: POSTGRESQL,
-    image: /(^|\/)(postgres(ql)?|postgis|timescaledb)$/,
-    source: "https://www.postgresql.org/docs/current/non-durability.html",
-    find: (store) =>
-      [
-        ...["fsync", "full_page_writes"].map((name) =>
-          ifSet(store.own, [name], OFF, (setting) => ({
-            setting,
-            effect: "a crash can corrupt the database",
-            after: "jointRestart",
-          })),
-        ),
-        ifSet(store.own, ["synchronous_commit"], OFF, (setting) => unflushed(setting, store)),
-      ].filter((one) => one !== undefined),
-  },
-  {
-    profiles: POSTGRESQL,
-    source:
-      "https://www.postgresql.org/docs/current/runtime-config-replication.html#GUC-RECOVERY-MIN-APPLY-DELAY",
-    find: ({ members }) =>
-      members.every(({ text }) => text.has(/recovery_min_apply_delay[ "'=:]+[1-9]/)) &&
-      stops("recovery_min_apply_delay", "a standby replays its backlog before it takes over"),
-  },
-  {
-    profiles: ["patroni"],
-    source: "https://github.com/patroni/patroni: docs/pause.rst, docs/yaml_configuration.rst (Tags)",
-    find: (store) =>
-      ifSet(store.own, ["pause", "(?<![\\w-])pause(?=[ \"'\\\\]*[:=])"], ON, withoutFailover) ??
-      barredMembers(
-        "the tag nofailover or failover_priority ≤ 0",
-        store,
-        (text) =>
-          text.word("nofailover", ON) !== undefined ||
-          text.count("failover_priority") === 0 ||
-          text.has(/failover_priority[ "'=:]+-\d/),
-      ),
-  },
-  {
-    profiles: ["cloudnativepg"],
-    source: "https://github.com/cloudnative-pg/cloudnative-pg: docs/src/failure_modes.md",
-    find: ({ resource }) =>
-      resource?.in("metadata", "annotations", "cnpg.io/reconciliationLoop").value === "disabled" &&
-      withoutFailover("cnpg.io/reconciliationLoop=disabled"),
-  },
-  {
-    profiles: ["repmgr"],
-    source: "https://www.repmgr.org/docs/current/repmgrd-basic-configuration.html",
-    find({ own }) {
-      // Bitnami's image enables the failover, but a whole repmgr.conf of the user's has repmgr's default, which is manual.
-      const hasWholeFile = own.has(/\bnode_id\s*=/) && own.has(/(?:^[ \t]*|["']|\\n)conninfo\s*=/m);
-      return hasWholeFile && !own.has(/\bfailover\s*=/)
-        ? withoutFailover("a repmgr.conf without failover=automatic")
-        : ifSet(own, ["failover"], ["manual"], withoutFailover);
-    },
-  },
-];
 
 const GALERA_OPTIONS =
   "https://mariadb.com/docs/galera-cluster/reference/wsrep-variable-details/wsrep_provider_options";
@@ -366,21 +262,6 @@ export const REDIS_ROWS: readonly SettingRow[] = [
     },
   },
 ];
-
-function isAsync({ rule }: Store): boolean {
-  return (rule.replication?.mode ?? "async") === "async";
-}
-
-function asynchronous(setting: string): Finding {
-  return {
-    ...loses(setting, "writes do not wait for a replica", "podLoss"),
-    rule: { replication: { mode: "async" } },
-  };
-}
-
-function localCommit(text: SettingsText): Finding | undefined {
-  return ifSet(text, ["synchronous_commit", "synchronous_commit(?:_mode)?"], [...OFF, "local"], asynchronous);
-}
 
 function staysWithPrimary(setting: string): Finding {
   return stops(setting, "that client does not follow a new primary");

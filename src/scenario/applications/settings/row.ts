@@ -120,6 +120,17 @@ export function copiesOf({ profile, holders, all, rule }: Store): number {
   return Math.min(holders, factor);
 }
 
+export function isAsync({ rule }: Store): boolean {
+  return (rule.replication?.mode ?? "async") === "async";
+}
+
+export function asynchronous(setting: string): Finding {
+  return {
+    ...loses(setting, "writes do not wait for a replica", "podLoss"),
+    rule: { replication: { mode: "async" } },
+  };
+}
+
 export function withoutFailover(setting: string): Finding {
   const rule = {
     election: "none",

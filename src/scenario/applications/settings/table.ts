@@ -3,6 +3,7 @@
  * rule if the effect is certain and the model has the mechanism. Otherwise it gives a risk, which qualifies the runs that
  * it could change, with its worse reading if a rule can express that.
  */
+
 import { sum } from "d3-array";
 import { isDeepEqual } from "../../../base/units/plain-data.ts";
 import { ROLES } from "../../../cluster/applications/rules/model.ts";
@@ -10,17 +11,17 @@ import type { Service } from "../../../kube/api/services.ts";
 import { subjectOf } from "../../../kube/rules/workload-kinds.ts";
 import type { Facts } from "../../evidence/facts.ts";
 import type { ApplicationSettings, RiskInput } from "../../schema/applications.ts";
+import { BUILT_IN_PROFILES, builtInProfile } from "../registry.ts";
 import type { Workload } from "../workloads.ts";
 import { KAFKA_ROWS, NATS_ROWS, RABBITMQ_ROWS } from "./brokers.ts";
 import { COMMON_ROWS, COORDINATION_ROWS, SHARDED_ROWS } from "./clusters.ts";
-import { MONGODB_ROWS, MYSQL_ROWS, POSTGRESQL_ROWS, REDIS_ROWS } from "./databases.ts";
+import { MONGODB_ROWS, MYSQL_ROWS, REDIS_ROWS } from "./databases.ts";
 import { ORDERED_START_ROWS } from "./ordered-start.ts";
 import { SettingsText } from "./reader.ts";
 import type { Finding, SettingDoubt, SettingRow, Store } from "./row.ts";
 import { VOLUME_ROWS } from "./volumes.ts";
 
 const ROWS = [
-  POSTGRESQL_ROWS,
   MYSQL_ROWS,
   MONGODB_ROWS,
   REDIS_ROWS,
@@ -53,7 +54,10 @@ export function withStoreSettings(
   stated: ApplicationSettings,
   facts: Facts | undefined,
 ): AppliedSettings {
-  const rows = ROWS.filter(({ profiles = [profile] }) => profiles.includes(profile));
+  const rows = [
+    ...(builtInProfile(profile)?.settingRows ?? []),
+    ...ROWS.filter(({ profiles = [profile] }) => profiles.includes(profile)),
+  ];
   return applied(rows, members, rule, stated, profile, facts);
 }
 
@@ -79,7 +83,10 @@ export function risksOfInstance(workload: Workload): readonly RiskInput[] {
 }
 
 function rowsForImages(members: Members): SettingRow[] {
-  return ROWS.filter(({ image }) => members.some(({ workload }) => image?.test(workload.images[0] ?? "")));
+  const rows = new Set([...BUILT_IN_PROFILES.flatMap(({ settingRows = [] }) => settingRows), ...ROWS]);
+  return [...rows].filter(({ image }) =>
+    members.some(({ workload }) => image?.test(workload.images[0] ?? "")),
+  );
 }
 
 function applied(

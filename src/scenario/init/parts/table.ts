@@ -5,6 +5,7 @@ import { formatDuration } from "../../../base/units/time.ts";
 import { listText } from "../../../base/words.ts";
 import { PodConfiguration } from "../../../kube/read/pod-configuration.ts";
 import { subjectOf } from "../../../kube/rules/workload-kinds.ts";
+import { KNOWN_PRODUCTS } from "../../../products/known-products.ts";
 import { keyOfAny } from "../../applications/workloads.ts";
 import { nameOf, serviceGraph } from "../../evidence/service-graph.ts";
 import { DEFAULT_RATE } from "../../invented-rates.ts";
@@ -111,7 +112,7 @@ function emptyServices(facts: ClusterFacts, called: ReadonlySet<string>) {
   const { objects, configuration, applications } = facts;
   const { backends, clientsOf } = serviceGraph(
     objects,
-    configuration ?? new PodConfiguration(),
+    configuration ?? new PodConfiguration(KNOWN_PRODUCTS),
     applications,
   );
   const members = applications.found.flatMap((one) => one.members.map(({ workload }) => workload.object));

@@ -1,9 +1,11 @@
 /** Which Services the users of a study call, how they reach the centres, and how busy they keep the pods. */
+
 import { present } from "../../../base/assert.ts";
 import { listText } from "../../../base/words.ts";
 import type { Model } from "../../../cluster/model/model.ts";
 import { PodConfiguration } from "../../../kube/read/pod-configuration.ts";
 import { subjectOf } from "../../../kube/rules/workload-kinds.ts";
+import { KNOWN_PRODUCTS } from "../../../products/known-products.ts";
 import { nameOf, serviceGraph } from "../../evidence/service-graph.ts";
 import { ABOUT_REQUESTS, DEFAULT_RATE } from "../../invented-rates.ts";
 import type { ClusterFacts } from "../facts.ts";
@@ -138,6 +140,10 @@ export function calleesIn(facts: ClusterFacts, model: Model): Callees {
 }
 
 function workloadsByService({ objects, configuration, applications }: ClusterFacts): Map<string, string[]> {
-  const { backends } = serviceGraph(objects, configuration ?? new PodConfiguration(), applications);
+  const { backends } = serviceGraph(
+    objects,
+    configuration ?? new PodConfiguration(KNOWN_PRODUCTS),
+    applications,
+  );
   return new Map([...backends].map(([service, all]) => [nameOf(service), all.map(subjectOf)]));
 }

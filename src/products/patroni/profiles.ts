@@ -12,10 +12,13 @@
  * gives up its role first (while_not_sync_standby). With `synchronous_mode: quorum`, any standby confirms.
  * Only a synchronous standby is promoted automatically (docs/replication_modes.rst, Synchronous mode).
  */
-import { SECOND } from "../../../base/units/time.ts";
-import { between, mechanism, type Profile } from "../mechanism.ts";
-import { PATRONI_PROCEDURES } from "../procedures/postgresql-managers.ts";
-import { starts } from "./patterns.ts";
+
+import { SECOND } from "../../base/units/time.ts";
+import type { BuiltInProfile } from "../../scenario/applications/built-in-profile.ts";
+import { between, mechanism } from "../../scenario/applications/mechanism.ts";
+import { starts } from "../../scenario/applications/patterns.ts";
+import { PATRONI_PROCEDURES } from "./procedures.ts";
+import { PATRONI_ROWS } from "./settings.ts";
 
 /** The values that parse_bool in utils.py takes for true. */
 const TRUE = "true|on|yes|1";
@@ -28,9 +31,10 @@ const FAILSAFE_TIMEOUT_US = 4 * SECOND;
 
 const SIGNS = [starts("patroni(?= +\\S+\\.ya?ml)"), "^port 8008$", "^PATRONI_(SCOPE|NAME)=|^\\s*loop_wait:"];
 
-export const PATRONI: Profile = {
+export const PATRONI: BuiltInProfile = {
   name: "patroni",
   title: "Patroni",
+  rank: 20,
   sources: [
     "https://github.com/patroni/patroni: docs/dynamic_configuration.rst, docs/dcs_failsafe_mode.rst, patroni/dcs/kubernetes.py",
     "https://github.com/zalando/postgres-operator: docs/reference/cluster_manifest.md",
@@ -39,6 +43,7 @@ export const PATRONI: Profile = {
   // Spilo sets use_pg_rewind (configure_spilo.py), although Patroni itself does not.
   rewinds: true,
   procedures: PATRONI_PROCEDURES,
+  settingRows: PATRONI_ROWS,
   workloads: [
     { image: "(^|/)(spilo[^/]*|patroni)$", signs: SIGNS },
     { image: "postgres|timescale", when: ["^PATRONI_(SCOPE|NAME|KUBERNETES_\\w+)="] },
@@ -105,3 +110,5 @@ export const PATRONI: Profile = {
     },
   ),
 };
+
+export const PROFILES = [PATRONI];

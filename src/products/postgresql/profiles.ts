@@ -1,12 +1,16 @@
 /** Streaming replication without a failover manager. */
-import type { Profile } from "../mechanism.ts";
-import { POSTGRESQL_REPLICATION_PROCEDURES } from "../procedures/postgresql.ts";
 
-export const POSTGRESQL_REPLICATION: Profile = {
+import type { BuiltInProfile } from "../../scenario/applications/built-in-profile.ts";
+import { POSTGRESQL_REPLICATION_PROCEDURES } from "./procedures.ts";
+import { POSTGRESQL_ROWS } from "./settings.ts";
+
+const POSTGRESQL_REPLICATION: BuiltInProfile = {
   name: "postgresql-replication",
   title: "PostgreSQL replication",
+  rank: 40,
   sources: ["https://github.com/bitnami/charts: bitnami/postgresql"],
   procedures: POSTGRESQL_REPLICATION_PROCEDURES,
+  settingRows: POSTGRESQL_ROWS,
   workloads: [
     { image: "(^|/)postgres(ql)?$", when: ["^POSTGRES(QL)?_REPLICATION_MODE=master"] },
     { image: "(^|/)postgres(ql)?$", when: ["^POSTGRES(QL)?_REPLICATION_MODE=slave"], role: "replica" },
@@ -20,3 +24,5 @@ export const POSTGRESQL_REPLICATION: Profile = {
     replication: { mode: "sync", replicas },
   })),
 };
+
+export const PROFILES = [POSTGRESQL_REPLICATION];

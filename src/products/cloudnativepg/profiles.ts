@@ -6,22 +6,27 @@
  * open sessions keep committing. It is skipped unless it fits into `stopDelay` (TryShuttingDownSmartFast). Versions
  * after 1.30 are assumed to do the same.
  */
-import { SECOND } from "../../../base/units/time.ts";
-import { between, exactly, mechanism, type Profile } from "../mechanism.ts";
-import { CLOUDNATIVEPG_PROCEDURES } from "../procedures/postgresql-managers.ts";
+
+import { SECOND } from "../../base/units/time.ts";
+import type { BuiltInProfile } from "../../scenario/applications/built-in-profile.ts";
+import { between, exactly, mechanism } from "../../scenario/applications/mechanism.ts";
+import { CLOUDNATIVEPG_PROCEDURES } from "./procedures.ts";
+import { CLOUDNATIVEPG_ROWS } from "./settings.ts";
 
 const ISOLATION_CHECK_SINCE_MINOR = 27;
 const LEASE_RETRY_US = 2 * SECOND;
 
-export const CLOUDNATIVEPG: Profile = {
+export const CLOUDNATIVEPG: BuiltInProfile = {
   name: "cloudnativepg",
   title: "CloudNativePG",
+  rank: 10,
   sources: [
     "https://github.com/cloudnative-pg/cloudnative-pg: docs/src/failover.md, instance_manager.md, replication.md",
   ],
   // The former primary runs pg_rewind (failure_modes.md).
   rewinds: true,
   procedures: CLOUDNATIVEPG_PROCEDURES,
+  settingRows: CLOUDNATIVEPG_ROWS,
   workloads: [
     {
       image: ".",
@@ -73,6 +78,8 @@ export const CLOUDNATIVEPG: Profile = {
     },
   ),
 };
+
+export const PROFILES = [CLOUDNATIVEPG];
 
 /** An image without a version counts as the latest. */
 function minorVersionOf(image: string): number {

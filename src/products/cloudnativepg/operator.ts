@@ -1,6 +1,6 @@
 /** CloudNativePG. Source: pkg/specs (pods.go, services.go, poddisruptionbudget.go, pgbouncer) of the operator. */
-import { parseGoDuration } from "../../../base/units/time.ts";
-import type { Field } from "../field.ts";
+import { parseGoDuration } from "../../base/units/time.ts";
+import type { Field } from "../../kube/read/field.ts";
 import {
   addressSecret,
   antiAffinity,
@@ -17,10 +17,10 @@ import {
   pick,
   service,
   statefulSet,
-} from "./manifest.ts";
-import type { Operator } from "./operator.ts";
+} from "../../kube/read/operators/manifest.ts";
+import type { Operator } from "../../kube/read/operators/operator.ts";
 
-const GROUP = "postgresql.cnpg.io";
+export const GROUP = "postgresql.cnpg.io";
 const PORT = 5432;
 const STOP_DELAY_SECONDS = 1800;
 const INT32 = { min: 0, max: 0x7fff_ffff };
@@ -29,6 +29,7 @@ const ADDRESS_KEYS = ["host", "uri", "jdbc-uri", "fqdn-uri", "fqdn-jdbc-uri"];
 export const CLOUDNATIVEPG_CLUSTER: Operator = {
   group: GROUP,
   kind: "Cluster",
+  rank: 10,
   fields: {
     text: [
       "imageName selectorType disabledDefaultServices podAntiAffinityType dataDurability minApplyDelay",
@@ -107,6 +108,7 @@ export const CLOUDNATIVEPG_CLUSTER: Operator = {
 export const CLOUDNATIVEPG_POOLER: Operator = {
   group: GROUP,
   kind: "Pooler",
+  rank: 20,
   paths: () => ({ replicas: ["spec", "instances"] }),
   expand({ name, spec }) {
     const cluster = spec.in("cluster", "name").string();

@@ -6,18 +6,22 @@
  * The standby must reach more than half of the nodes other than the primary, which is at least half of all nodes.
  * The primary itself never steps down.
  */
-import type { ApplicationProfile } from "../../schema/applications.ts";
-import { REPMGR_PROCEDURES } from "../procedures/postgresql.ts";
-import { CHART_NAME } from "./patterns.ts";
 
-export const REPMGR: ApplicationProfile = {
+import type { BuiltInProfile } from "../../scenario/applications/built-in-profile.ts";
+import { CHART_NAME } from "../../scenario/applications/patterns.ts";
+import { REPMGR_PROCEDURES } from "./procedures.ts";
+import { REPMGR_ROWS } from "./settings.ts";
+
+const REPMGR: BuiltInProfile = {
   name: "repmgr",
   title: "PostgreSQL with repmgr",
+  rank: 30,
   sources: [
     "https://github.com/bitnami/charts: bitnami/postgresql-ha",
     "https://github.com/EnterpriseDB/repmgr: repmgrd-physical.c (do_election)",
   ],
   procedures: REPMGR_PROCEDURES,
+  settingRows: REPMGR_ROWS,
   workloads: [
     { image: "(^|/)postgresql-repmgr$", when: ["^REPMGR_NODE_TYPE=witness"], role: "arbiter" },
     { image: "(^|/)postgresql-repmgr$" },
@@ -37,3 +41,5 @@ export const REPMGR: ApplicationProfile = {
     { setting: "^REPMGR_RECONNECT_INTERVAL=(\\d+)", default: 3 },
   ],
 };
+
+export const PROFILES = [REPMGR];

@@ -1,0 +1,74 @@
+/**
+ * What the reader of manifests needs to know about outside products.
+ *
+ * The reader itself knows only Kubernetes. Each product describes its objects in src/products/NAME/objects.ts, and a caller
+ * passes all of them as `ReadOptions.products`. For example, a database's operator lists the resource that becomes a
+ * StatefulSet, the resources that only create users, and the annotation that stops its pods.
+ */
+
+import type { Field } from "./field.ts";
+import { isHarmless } from "./harmless-kinds.ts";
+import { type Operator, operatorId } from "./operators/operator.ts";
+import { type AnnotationRule, annotationReducer } from "./reduce/allowed-annotations.ts";
+import { type OperatorFields, operatorFields } from "./reduce/allowed-fields.ts";
+
+export interface ProductObjects {
+  readonly operators?: readonly Operator[];
+  /** A custom resource that neither this list nor an operator names gets a warning, because its effect is unknown. */
+  readonly kinds?: readonly CustomKinds[];
+  /** The annotations that are read. A reduced copy of the manifests drops all others. */
+  readonly annotations?: readonly AnnotationRule[];
+}
+
+/** What is known about some kinds of one API group. */
+export interface CustomKinds {
+  readonly group: string;
+  /** Without them, the entry is about every kind of the group. The first entry that names a kind applies. */
+  readonly kinds?: readonly string[];
+  /** Set if they cannot change where pods run or whether requests succeed, as users and monitoring rules cannot. */
+  readonly isHarmless?: true;
+  /** Set if they hold nothing but settings of a store, which the rows of its profile read. */
+  readonly holdsSettings?: true;
+  /** For the warning: what happens because the object is not simulated. It returns undefined if that changes nothing. */
+  effectOf?(object: Field): string | undefined;
+  /** The paths below `spec` that a reduced copy keeps (reduce/kept-paths.ts). */
+  readonly keptPaths?: readonly string[];
+}
+
+export class KnownProducts {
+  /** In the order in which their resources are expanded. */
+  readonly operators: readonly Operator[];
+  readonly operatorFields: OperatorFields;
+  /** Returns the part of an annotation's value that the simulation needs, or undefined if it is not read. */
+  readonly reducedAnnotation: (key: string, text: string) => string | undefined;
+  readonly #kindsByGroup: ReadonlyMap<string, readonly CustomKinds[]>;
+
+  constructor(products: readonly ProductObjects[]) {
+    this.operators = products.flatMap(({ operators = [] }) => operators).sort((a, b) => a.rank - b.rank);
+    this.operatorFields = operatorFields(this.operators);
+    this.reducedAnnotation = annotationReducer(products.flatMap(({ annotations = [] }) => annotations));
+    this.#kindsByGroup = Map.groupBy(
+      products.flatMap(({ kinds = [] }) => kinds),
+      ({ group }) => group,
+    );
+  }
+
+  /** `id` is the value of the annotation that marks the workloads which stand in for an operator's. */
+  operatorWithId(id: string): Operator | undefined {
+    return this.operators.find((operator) => operatorId(operator) === id);
+  }
+
+  isReadByOperator(group: string, kind: string): boolean {
+    return this.operators.some(
+      (operator) => operator.group === group && (operator.kind === kind || operator.reads?.includes(kind)),
+    );
+  }
+
+  isHarmless(group: string, kind: string): boolean {
+    return this.customKind(group, kind)?.isHarmless ?? isHarmless(group, kind);
+  }
+
+  customKind(group: string, kind: string): CustomKinds | undefined {
+    return this.#kindsByGroup.get(group)?.find(({ kinds }) => kinds?.includes(kind) ?? true);
+  }
+}

@@ -1,0 +1,60 @@
+import type { Field } from "../../kube/read/field.ts";
+import type { ProductObjects } from "../../kube/read/products.ts";
+import { CLOUDNATIVEPG_CLUSTER, CLOUDNATIVEPG_POOLER, GROUP } from "./operator.ts";
+
+/** The kept paths are those that show a store's backups and its standbys. */
+export const OBJECTS: ProductObjects = {
+  operators: [CLOUDNATIVEPG_CLUSTER, CLOUDNATIVEPG_POOLER],
+  kinds: [
+    {
+      group: GROUP,
+      kinds: ["Cluster"],
+      keptPaths: [
+        "backup.barmanObjectStore",
+        "backup.volumeSnapshot",
+        "backup.retentionPolicy",
+        "plugins.name",
+        "plugins.enabled",
+        "plugins.isWALArchiver",
+        "plugins.parameters.barmanObjectName",
+        "postgresql.parameters.archive_timeout",
+        "bootstrap.recovery",
+        "bootstrap.pg_basebackup",
+        "replica.source",
+        "replica.self",
+        "replica.primary",
+        "externalClusters.name",
+        "externalClusters.connectionParameters.host",
+        "externalClusters.barmanObjectStore.serverName",
+        "externalClusters.plugin.parameters.serverName",
+      ],
+    },
+    {
+      group: GROUP,
+      kinds: ["ScheduledBackup"],
+      isHarmless: true,
+      keptPaths: ["schedule", "suspend", "method", "cluster.name", "pluginConfiguration.name"],
+    },
+    { group: GROUP, kinds: ["Backup", "Database", "ImageCatalog", "ClusterImageCatalog"], isHarmless: true },
+    {
+      group: "barmancloud.cnpg.io",
+      kinds: ["ObjectStore"],
+      effectOf: backupSidecarEffect,
+      keptPaths: [
+        "retentionPolicy",
+        // These decide whether the object gets a warning.
+        "instanceSidecarConfiguration.resources.requests",
+        "instanceSidecarConfiguration.resources.limits",
+      ],
+    },
+  ],
+  annotations: [{ keys: ["cnpg.io/(hibernation|reconciliationLoop|skipWalArchiving)"] }],
+};
+
+/** An ObjectStore creates no pods, but sizes the sidecar that the Barman Cloud plugin adds to those of a Cluster. */
+function backupSidecarEffect(store: Field): string | undefined {
+  const resources = store.in("spec", "instanceSidecarConfiguration", "resources");
+  return resources.at("requests").present || resources.at("limits").present
+    ? "the pods of its Clusters lack the resources of the plugin's sidecar"
+    : undefined;
+}

@@ -1,0 +1,106 @@
+/** Crunchy's operator. Source: internal/controller/postgrescluster and internal/naming of CrunchyData/postgres-operator. */
+
+import { inItem, placementAt } from "../../kube/read/operators/field-paths.ts";
+import {
+  addressSecret,
+  budget,
+  COUNT,
+  claimFrom,
+  HOSTNAME,
+  type Manifest,
+  or,
+  patched,
+  placementIn,
+  service,
+  spread,
+  statefulSet,
+  ZONE,
+} from "../../kube/read/operators/manifest.ts";
+import type { Operator } from "../../kube/read/operators/operator.ts";
+import { patroniRule } from "./dynamic-configuration.ts";
+
+const PORT = 5432;
+const CRUNCHY = "postgres-operator.crunchydata.com";
+
+export const CRUNCHY_POSTGRES_CLUSTER: Operator = {
+  group: CRUNCHY,
+  kind: "PostgresCluster",
+  rank: 40,
+  fields: {
+    other: [
+      "dynamicConfiguration leaderLeaseDurationSeconds syncPeriodSeconds disableDefaultPodScheduling",
+      "proxy dataVolumeClaimSpec",
+    ],
+    closed: {
+      "patroni.dynamicConfiguration":
+        "ttl loop_wait retry_timeout failsafe_mode synchronous_mode synchronous_mode_strict synchronous_node_count maximum_lag_on_failover",
+    },
+  },
+  paths: (workload, name, resource) =>
+    inItem(resource, "instances", "replicas", placementAt, (item, index) =>
+      workload.endsWith(`${name}-${item.name || String(index).padStart(2, "0")}`),
+    ),
+  expand({ name, spec }, context) {
+    const cluster = { [`${CRUNCHY}/cluster`]: name };
+    const sets = spec
+      .at("instances")
+      .list()
+      .map((set, index) => ({
+        set,
+        setName: set.at("name").stringOr("") || String(index).padStart(2, "0"),
+        replicas: set.at("replicas").integerOr(1, COUNT),
+      }));
+    const instances = sets.reduce((sum, { replicas }) => sum + replicas, 0);
+    const patroni = spec.at("patroni");
+    const settings = spec.derive(
+      patched(patroni.at("dynamicConfiguration"), {
+        ttl: patroni.at("leaderLeaseDurationSeconds"),
+        loop_wait: patroni.at("syncPeriodSeconds"),
+      }),
+    );
+    const application = { ...patroniRule(settings, instances, false), group: `${name}-postgres` };
+    const defaults = spec.at("disableDefaultPodScheduling").booleanOr(false)
+      ? []
+      : [spread(cluster, HOSTNAME), spread(cluster, ZONE)];
+    if (spec.at("proxy").present)
+      context.warn(spec.at("proxy"), "proxy", "the PgBouncer pods and their Service are missing");
+    const workloads = sets.flatMap(({ set, setName, replicas }) => {
+      const selector = { ...cluster, [`${CRUNCHY}/instance-set`]: setName };
+      const pods = statefulSet({
+        name: `${name}-${setName}`,
+        replicas,
+        selector,
+        labels: [
+          spec.in("metadata", "labels"),
+          set.in("metadata", "labels"),
+          { [`${CRUNCHY}/data`]: "postgres" },
+        ],
+        pod: {
+          ...placementIn(set),
+          topologySpreadConstraints: [...set.at("topologySpreadConstraints").list(), ...defaults],
+          containers: [{ name: "database", image: "crunchy-postgres", resources: set.at("resources") }],
+        },
+        claims: [claimFrom("pgdata", { spec: set.at("dataVolumeClaimSpec") })],
+        application,
+      });
+      const limit = { minAvailable: or(set.at("minAvailable"), 1) };
+      return replicas > 1 ? [pods, budget(`${name}-set-${setName}`, selector, limit)] : [pods];
+    });
+    const serviceFor = (suffix: string, role: string): Manifest =>
+      service(`${name}-${suffix}`, { ...cluster, [`${CRUNCHY}/role`]: role }, PORT);
+    const users = spec.at("users").present
+      ? spec
+          .at("users")
+          .list()
+          .map((user) => user.at("name").string())
+      : [name];
+    return [
+      ...workloads,
+      serviceFor("primary", "master"),
+      ...(instances > 1 ? [serviceFor("replicas", "replica")] : []),
+      ...users.map((user) =>
+        addressSecret(`${name}-pguser-${user}`, `${name}-primary`, ["host", "uri", "jdbc-uri"]),
+      ),
+    ];
+  },
+};

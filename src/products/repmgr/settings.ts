@@ -1,0 +1,16 @@
+import { ifSet, type SettingRow, withoutFailover } from "../../scenario/applications/settings/row.ts";
+import { POSTGRESQL_ROWS } from "../postgresql/settings.ts";
+
+export const REPMGR_ROWS: readonly SettingRow[] = [
+  ...POSTGRESQL_ROWS,
+  {
+    source: "https://www.repmgr.org/docs/current/repmgrd-basic-configuration.html",
+    find({ own }) {
+      // Bitnami's image enables the failover, but a whole repmgr.conf of the user's has repmgr's default, which is manual.
+      const hasWholeFile = own.has(/\bnode_id\s*=/) && own.has(/(?:^[ \t]*|["']|\\n)conninfo\s*=/m);
+      return hasWholeFile && !own.has(/\bfailover\s*=/)
+        ? withoutFailover("a repmgr.conf without failover=automatic")
+        : ifSet(own, ["failover"], ["manual"], withoutFailover);
+    },
+  },
+];
