@@ -2,6 +2,10 @@
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { describe, expect, it } from "vitest";
+import { filesWithFixes } from "../../tools/lists/fix-table.ts";
+import { ROOT } from "../../tools/lists/lists.ts";
+
+const FILES_WITH_FIXES = filesWithFixes(ROOT);
 
 const { metafile } = await build({
   absWorkingDir: fileURLToPath(new URL("../..", import.meta.url)),
@@ -23,6 +27,10 @@ function loadedWith(name: string): string[] {
     }
   }
   return [...loaded];
+}
+
+function fixesLoadedWith(name: string): string[] {
+  return loadedWith(name).filter((path) => FILES_WITH_FIXES.includes(path));
 }
 
 describe("the start-up of a command", () => {
@@ -49,6 +57,30 @@ describe("the start-up of a command", () => {
       expect(loadedWith(name).filter((path) => /^(hucre|fflate)/.test(path))).toEqual([]);
     },
   );
+
+  it.each([
+    "app/cli/check",
+    "app/cli/experiment",
+    "app/cli/commands/drill",
+    "app/cli/commands/etcd",
+    "app/cli/commands/explain",
+    "app/cli/commands/init",
+    "app/cli/commands/merge",
+    "app/cli/commands/schedule",
+    "app/cli/commands/validate",
+    "app/cli/commands/views",
+    "app/cli/commands/worst",
+    "app/experiments/open",
+    "app/experiments/study",
+    "remedies/list/list",
+  ])("%s does not load the fixes", (name) => {
+    expect(metafile.inputs).toHaveProperty([`src/${name}.ts`]);
+    expect(fixesLoadedWith(name)).toEqual([]);
+  });
+
+  it("detects that the search for fixes loads them", () => {
+    expect(fixesLoadedWith("app/experiments/improvements")).toContain("src/remedies/fixes/timers.ts");
+  });
 
   it("detects that a module which simulates in the main thread loads the simulator", () => {
     expect(loadedWith("app/cli/first-difference")).toContain("src/cluster/cluster.ts");

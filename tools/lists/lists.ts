@@ -9,6 +9,7 @@
 import { globSync } from "node:fs";
 import { basename, dirname, posix } from "node:path";
 import { fileURLToPath } from "node:url";
+import { FIX_TABLE, fixTable } from "./fix-table.ts";
 
 export const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 
@@ -36,7 +37,7 @@ const LISTS: readonly List[] = FACETS.map((facet) => ({
 
 /** Returns the text of each list by its path. */
 export function generatedLists(): Map<string, string> {
-  return new Map(LISTS.map((list) => [list.path, moduleOf(list)]));
+  return new Map(LISTS.map((list) => [list.path, moduleOf(list)])).set(FIX_TABLE, fixTable(ROOT));
 }
 
 function moduleOf({ path, members, memberExport, listExport, keyOf }: List): string {

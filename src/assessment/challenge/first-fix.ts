@@ -14,7 +14,7 @@ import { ChangeSet, caveatsOf } from "../../remedies/fixes/change-set.ts";
 import { EditedFiles } from "../../remedies/fixes/files.ts";
 import type { DiagnosedNeed } from "../../remedies/fixes/fix.ts";
 import { FIXES } from "../../remedies/fixes/table.ts";
-import { FIX_RANKS, type Remedies, textOf } from "../../remedies/list/remedy.ts";
+import { type Remedies, textOf } from "../../remedies/list/remedy.ts";
 import { SWITCH_BACK, UNDO_SCALE_DOWN } from "../../remedies/list/risks.ts";
 import { needsOf } from "../fixes/needs.ts";
 import { kindOfMetric } from "../judgement/harm-kind.ts";
@@ -62,7 +62,7 @@ function firstPatchable(
   files: EditedFiles,
   subject: string,
 ): RiskFix | null {
-  const ranked = needs.toSorted((a, b) => FIX_RANKS[a.fix] - FIX_RANKS[b.fix]);
+  const ranked = needs.toSorted((a, b) => FIXES[a.fix].rank - FIXES[b.fix].rank);
   // No change of a manifest helps pods that have no node even before the failure.
   for (const need of [...poolLimitNeeds(ranked), ...ranked])
     for (const alternative of FIXES[need.fix].alternatives) {

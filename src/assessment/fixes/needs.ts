@@ -26,10 +26,11 @@ import { diagnose, diagnosePending } from "../../outages/diagnosis/diagnose.ts";
 import { capacityExpiry } from "../../outages/diagnosis/expiry.ts";
 import { diagnoseStates } from "../../outages/diagnosis/states.ts";
 import type { FailureOutcome } from "../../outages/types.ts";
-import type { DiagnosedNeed } from "../../remedies/fixes/fix.ts";
+import { type DiagnosedNeed, RANK } from "../../remedies/fixes/fix.ts";
+import { FIXES } from "../../remedies/fixes/table.ts";
 import { needsFor, needsForLatePods } from "../../remedies/list/list.ts";
 import { lossOf, storeThatLost } from "../../remedies/list/losses.ts";
-import { FIX_RANKS, listed, type Need, needOf } from "../../remedies/list/remedy.ts";
+import { listed, type Need, needOf } from "../../remedies/list/remedy.ts";
 import { stoppedWayBackRemedies } from "../../remedies/list/way-back.ts";
 import { isMissed } from "../judgement/judge.ts";
 import type { VersionResults } from "../version-results.ts";
@@ -45,9 +46,6 @@ export interface HarmToFix {
 
 /** A cause with a smaller fraction of an outage's failed requests is left alone, unless it ends last. */
 const FAILED_FRACTION_MIN = 0.02;
-
-/** The fixes that shorten a timer share one rank, which no other fix has. */
-const TIMER_RANK = FIX_RANKS.tolerations;
 
 const ETCD_NEEDS: readonly Need[] = [
   { fix: "etcdLayout", subject: "etcd" },
@@ -136,7 +134,7 @@ function requestNeeds(run: CompactRun, subject: string | undefined, outcome?: Fa
   const causes = mainCauses(causesOfSubject.length > 0 ? causesOfSubject : allCauses);
 
   // If the outage lasts, a shorter timer for a cause that has ended cannot end it.
-  const isTimer = ({ fix }: Need): boolean => FIX_RANKS[fix] === TIMER_RANK;
+  const isTimer = ({ fix }: Need): boolean => FIXES[fix].rank === RANK.timer;
   const isInVain = (need: Need): boolean =>
     isTimer(need) && causes[0]?.ongoing === true && !need.cause?.ongoing;
   const runbooks = (outcome?.timeline?.stages ?? []).flatMap(({ runbook }) => runbook ?? []);

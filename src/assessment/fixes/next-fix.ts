@@ -5,12 +5,12 @@
  * The diagnosis of a flaw lists its *needs*: each is a fix with the object that needs it (needs.ts). A *change* meets a need
  * with one alternative of that fix. The changes are tried by these rules, of which an earlier one outranks a later one:
  * 1. Changes that the manifests speak against come last, and only once the search allows them.
- * 2. The fixes have ranks (`FIX_RANKS`). `lateBinding` of a volume comes first, then settings and replicas, then shorter
+ * 2. The fixes have ranks (`RANK`). `lateBinding` of a volume comes first, then settings and replicas, then shorter
  *    timers, and last more nodes and `sharedDomain`. Once the diagnoses of the whole search have asked for nodes for three
  *    subjects, however, nodes share the first rank.
  * 3. The needs keep the order of the diagnosis: those of the main cause first, as in its list of remedies (remedies/list). If
  *    the worst run is on a placement that the challenge chose, the needs that prevent it precede these (scenario-flaws.ts).
- * 4. A fix has alternatives, from the mildest to the strongest (remedies/fixes/table.ts).
+ * 4. A fix has alternatives, from the mildest to the strongest (remedies/fixes/fix.ts).
  *
  * Three things outrank all these rules:
  * - Work by hand, which no patch can make, is tried only if no other changes remove the flaw (removal.ts). That includes a
@@ -28,11 +28,11 @@
  * flaw is replicas for `api`. The candidates add, in this order: replicas for `web` and `api`; tolerations for `web`; nodes.
  */
 
-import { inapplicableAdvice } from "../../remedies/fixes/advice-only.ts";
 import { ChangeSet, type OnObstacle } from "../../remedies/fixes/change-set.ts";
 import type { Alternative, DiagnosedNeed } from "../../remedies/fixes/fix.ts";
+import { inapplicableAdvice } from "../../remedies/fixes/inapplicable-advice.ts";
 import { FIXES } from "../../remedies/fixes/table.ts";
-import { FIX_RANKS, type FixName } from "../../remedies/list/remedy.ts";
+import type { FixName } from "../../remedies/list/remedy.ts";
 import { asRendered } from "../../repository/fixes/scenario-writer.ts";
 import type { Flaw } from "./flaws.ts";
 import type { FixSearchState } from "./search-state.ts";
@@ -153,7 +153,7 @@ export class FixChooser {
 export function rankedNeeds(flaw: Flaw, workloadsLackingNodesCount = 0): DiagnosedNeed[] {
   const isClusterTooSmall = workloadsLackingNodesCount >= WORKLOADS_LACKING_NODES_MIN;
   const rankOf = ({ fix }: DiagnosedNeed): number =>
-    fix === "nodes" && isClusterTooSmall ? -1 : FIX_RANKS[fix];
+    fix === "nodes" && isClusterTooSmall ? -1 : FIXES[fix].rank;
   return distinctNeeds(flaw.needs()).sort((a, b) => rankOf(a) - rankOf(b));
 }
 

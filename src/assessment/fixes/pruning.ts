@@ -21,7 +21,6 @@
 import { present } from "../../base/assert.ts";
 import type { ChangeSet, Move } from "../../remedies/fixes/change-set.ts";
 import { FIXES } from "../../remedies/fixes/table.ts";
-import { FIX_RANKS } from "../../remedies/list/remedy.ts";
 import { asRendered } from "../../repository/fixes/scenario-writer.ts";
 import type { FixSearchState } from "./search-state.ts";
 import type { FixTrial, FixTrialScope, FlawFilter } from "./trials.ts";
@@ -65,7 +64,7 @@ function leastDesirableFirst(moves: readonly Move[], candidate: ChangeSet): Move
   const isUnsafe = (move: Move): boolean => !candidate.isPatchable(candidate.without(move));
   const unsafe = candidate.isPatchable() ? [] : moves.filter(isUnsafe);
   const safe = moves.filter((move) => !unsafe.includes(move));
-  const rankOf = ({ wanted }: Move): number => FIX_RANKS[wanted.fix];
+  const rankOf = ({ wanted }: Move): number => FIXES[wanted.fix].rank;
   const isByHand = (move: Move): number =>
     Number(candidate.changesOf(move).some(({ isWorkByHand }) => isWorkByHand));
   return [...unsafe, ...safe.toReversed().sort((a, b) => isByHand(b) - isByHand(a) || rankOf(b) - rankOf(a))];

@@ -12,7 +12,7 @@ import type { YamlPath } from "../../kube/read/yaml-document.ts";
 import { durationUs, fullReference } from "../../scenario/scalars.ts";
 import { itemsAt, type Obstacle } from "../workloads/remedy.ts";
 import type { EditedFiles } from "./files.ts";
-import { fixOf, type Proposal, type Situation } from "./fix.ts";
+import { defineFixes, eachOf, type Proposal, RANK, type Situation } from "./fix.ts";
 import { scenarioOnlyStep } from "./manual-steps.ts";
 import { changeTo, sparedCentres } from "./store.ts";
 import { ARCHIVE_INTERVALS_US } from "./stores/clean-copies.ts";
@@ -33,11 +33,15 @@ const BACKUP_INTERVALS_US = [
   5 * MINUTE,
 ];
 
-/** The longest interval that the objective allows, or else the next shorter one. */
-export const BACKUP_INTERVAL = fixOf(backupInterval(0), backupInterval(1));
+export const FIXES = defineFixes({
+  /** The longest interval that the objective allows, or else the next shorter one. */
+  backupInterval: { rank: RANK.setting, alternatives: eachOf(backupInterval(0), backupInterval(1)) },
+  backupPlace: { rank: RANK.setting, alternatives: [[backupPlace]] },
+  syncStandby: { rank: RANK.setting, alternatives: [[syncStandby]] },
+});
 
 /** Only to another site. Within one, a move would avoid just the centre that this run happens to lose. */
-export const BACKUP_PLACE = fixOf((situation) => {
+function backupPlace(situation: Situation): ReturnType<Proposal> {
   const { files, model, subject } = situation;
   const store = storeOf(subject, storeRulesOf(model));
   const backups = store?.recovery?.backups ?? [];
@@ -63,9 +67,9 @@ export const BACKUP_PLACE = fixOf((situation) => {
   );
   const step = scenarioOnlyStep(`Send the backups of ${nameText(subject)} to ${centre.name}`);
   return change && { ...change, manualSteps: [step] };
-});
+}
 
-export const SYNC_STANDBY = fixOf(({ files, subject }) => {
+function syncStandby({ files, subject }: Situation): ReturnType<Proposal> {
   const item = itemOf(files, subject);
   const change =
     item &&
@@ -77,7 +81,7 @@ export const SYNC_STANDBY = fixOf(({ files, subject }) => {
     );
   const step = `Configure ${nameText(subject)} to replicate synchronously to its nearest standby cluster.`;
   return change && { ...change, manualSteps: [step] };
-});
+}
 
 /** Makes the nearest copies synchronous. */
 export function synchronousCopies(countMax: number): Proposal {

@@ -7,12 +7,19 @@ import { clustersOf } from "../../cluster/model/clusters.ts";
 import { lostCentresOf } from "../../cluster/model/requirements.ts";
 import { NLB_CROSS_ZONE } from "../../scenario/cloud-products.ts";
 import { annotate, annotationsOf, cloudFront, statedEntry } from "./entry-settings.ts";
-import { changeOf, fixOf, type Situation } from "./fix.ts";
+import { changeOf, defineFixes, type Proposal, RANK, type Situation } from "./fix.ts";
 import { scenarioOnlyStep, withManualSteps } from "./manual-steps.ts";
 
 const CROSS_ZONE_ATTRIBUTE = /(load_balancing\.cross_zone\.enabled\s*=\s*)\w+/;
 
-export const CROSS_ZONE = fixOf((situation) => {
+export const FIXES = defineFixes({
+  crossZone: { rank: RANK.setting, alternatives: [[crossZone]] },
+  entryPlaces: { rank: RANK.setting, alternatives: [[entryPlaces]] },
+  automaticFailback: { rank: RANK.setting, alternatives: [[automaticFailback]] },
+  apiLoadBalancer: { rank: RANK.setting, alternatives: [[apiLoadBalancer]] },
+});
+
+function crossZone(situation: Situation): ReturnType<Proposal> {
   const { files, model } = situation;
   const entry = model.network.entryPoints?.find((one) => one.kind === "cloudLoadBalancer");
   const front = entry && cloudFront(situation, entry);
@@ -40,10 +47,10 @@ export const CROSS_ZONE = fixOf((situation) => {
     ? []
     : [scenarioOnlyStep(`Switch on cross-zone load balancing for the load balancer ${entry.name}`)];
   return change && { ...change, of: entry.name, manualSteps };
-});
+}
 
 /** Requests pass every entry point, so those behind the blamed one must survive the failure too. */
-export const MORE_ENTRY_PLACES = fixOf((situation) => {
+function entryPlaces(situation: Situation): ReturnType<Proposal> {
   const { model, subject, failures } = situation;
   const entries = model.network.entryPoints ?? [];
   const [entry, ...inner] = entries.slice(
@@ -67,7 +74,7 @@ export const MORE_ENTRY_PLACES = fixOf((situation) => {
       manualSteps: [first, ...others].reverse().flatMap(({ manualSteps }) => manualSteps),
     }
   );
-});
+}
 
 /** Gives an entry point a host outside the failure, or a DNS name or a cloud load balancer every zone that has nodes. */
 function withMorePlaces(
@@ -122,7 +129,7 @@ function withMorePlaces(
   };
 }
 
-export const AUTOMATIC_FAILBACK = fixOf(({ files, model: { network } }) => {
+function automaticFailback({ files, model: { network } }: Situation): ReturnType<Proposal> {
   const name = network.entryPoints?.find((one) => one.kind === "dns" && one.isFailbackManual)?.name;
   if (name === undefined) return undefined;
   const edits = files.set(statedEntry(files, name).path, { failback: "automatic" });
@@ -133,9 +140,9 @@ export const AUTOMATIC_FAILBACK = fixOf(({ files, model: { network } }) => {
   );
   const step = scenarioOnlyStep(`Configure the DNS service ${name} to fail back automatically`);
   return change && { ...change, of: name, manualSteps: [step] };
-});
+}
 
-export const API_LOAD_BALANCER = fixOf(({ files, model }) => {
+function apiLoadBalancer({ files, model }: Situation): ReturnType<Proposal> {
   const paths = clustersOf(model).map((_, index) => [...files.controlPlaneOf(index), "apiServer"]);
   const nodeIn = (one: typeof files, path: (typeof paths)[number]) =>
     valueAt(one.field(path), ["clients", "node"]);
@@ -154,4 +161,4 @@ export const API_LOAD_BALANCER = fixOf(({ files, model }) => {
     "Add the address of that load balancer or virtual IP to the certificate of each API server.",
     "Once the API servers have their new certificates, put that address into every kubeconfig, including those of the kubelets and kube-proxy.",
   ]);
-});
+}

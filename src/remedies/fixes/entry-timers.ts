@@ -21,7 +21,7 @@ import { type Edit, keyOfManifest } from "../manifests/edits.ts";
 import { itemsAt, setMembers } from "../workloads/remedy.ts";
 import { annotate, annotationsOf, cloudFront, statedEntry, writtenObjects } from "./entry-settings.ts";
 import type { EditedFiles } from "./files.ts";
-import { type Change, fixOf, type Proposal, type Situation } from "./fix.ts";
+import { type Change, defineFixes, eachOf, type Proposal, RANK, type Situation } from "./fix.ts";
 
 type Check = Partial<Record<"every" | "timeout" | "failures", number>>;
 
@@ -70,15 +70,17 @@ const CLOUD_CHECKS: Readonly<Record<CloudProvider, Check>> = {
 };
 const CHECK_COST = "Faster checks also react to short glitches.";
 
-export const SHORTER_TTL = fixOf(
-  ...TTL_SECONDS.map(shorterTtl),
-  ...FAILOVER_SECONDS.map(shorterEntryFailover),
-);
-
-/** Each entry point waits for those behind it, so the one that loses the requests is not the only one to blame. */
-export const FASTER_CHECKS = fixOf(
-  ...[0, 1, 2].flatMap((nth) => [0, 1].map((rung) => fasterChecks(nth, rung))),
-);
+export const FIXES = defineFixes({
+  shorterTtl: {
+    rank: RANK.timer,
+    alternatives: eachOf(...TTL_SECONDS.map(shorterTtl), ...FAILOVER_SECONDS.map(shorterEntryFailover)),
+  },
+  /** Each entry point waits for those behind it, so the one that loses the requests is not the only one to blame. */
+  fasterChecks: {
+    rank: RANK.timer,
+    alternatives: eachOf(...[0, 1, 2].flatMap((nth) => [0, 1].map((rung) => fasterChecks(nth, rung)))),
+  },
+});
 
 function shorterEntryFailover(seconds: number): Proposal {
   const usIn = (files: EditedFiles): Micros =>

@@ -7,7 +7,7 @@ import { type ClusterModel, clustersOf } from "../../cluster/model/clusters.ts";
 import type { FailureModel } from "../../cluster/model/failures.ts";
 import type { Model } from "../../cluster/model/model.ts";
 import { hasRoute } from "../../topology/routing.ts";
-import { changeOf, fixOf, type Proposal, type Situation } from "./fix.ts";
+import { changeOf, defineFixes, type Proposal, RANK, type Situation } from "./fix.ts";
 import { scenarioOnlyStep, withManualSteps } from "./manual-steps.ts";
 import { centresOf } from "./nodes.ts";
 
@@ -21,11 +21,15 @@ type Layout = readonly number[];
 /** Whether the members in two centres can talk to each other during a failure. */
 type Reach = (from: number, to: number) => boolean;
 
-export const OTHER_ETCD_LAYOUT = fixOf((situation) => {
+export const FIXES = defineFixes({
+  etcdLayout: { rank: RANK.setting, alternatives: [[etcdLayout]] },
+});
+
+function etcdLayout(situation: Situation): ReturnType<Proposal> {
   const proposals = clustersOf(situation.model).map((cluster) => otherLayout(situation, cluster));
   const stated = proposals.filter((proposal) => proposal !== undefined);
   return stated.find((proposal) => "edits" in proposal) ?? stated[0];
-});
+}
 
 function otherLayout({ files, model }: Situation, cluster: ClusterModel): ReturnType<Proposal> {
   if (model.clusters !== undefined && cluster.model.controlPlane.isManaged) return undefined;

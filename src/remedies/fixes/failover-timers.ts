@@ -6,7 +6,7 @@ import type { ApplicationModel } from "../../cluster/applications/rules/model.ts
 import { mean } from "../../engine/variates.ts";
 import { durationUs } from "../../scenario/scalars.ts";
 import { type Obstacle, setMembers } from "../workloads/remedy.ts";
-import { fixOf, type Proposal } from "./fix.ts";
+import { defineFixes, eachOf, type Proposal, RANK } from "./fix.ts";
 import { CLOUDNATIVEPG } from "./replication.ts";
 import { patroniEdits, patroniSteps, rewritten, values } from "./setting-text.ts";
 import { ofStore, resourceOf, type Store, type StoreChange, storeIn } from "./store.ts";
@@ -18,7 +18,7 @@ const PATRONI_TTL_MIN_SECONDS = 20;
 const PATRONI_LIMIT = `Patroni allows no ttl below ${PATRONI_TTL_MIN_SECONDS}s.`;
 const SHORTER_TIMERS = "Shorter timers also fail over after a short stall.";
 
-export const FASTER_FAILOVER = fixOf(
+const FASTER_FAILOVER = eachOf(
   ofStore((store, { files }) => {
     const { application, stated } = store;
     const { election, detectionUs, profile } = application;
@@ -54,8 +54,11 @@ export const FASTER_FAILOVER = fixOf(
   }),
 );
 
-/** The delay was set to ride out short faults, so some of it is kept if that is enough. */
-export const SHORTER_FAILOVER_DELAY = fixOf(failoverDelayOf(30), failoverDelayOf(0));
+export const FIXES = defineFixes({
+  fasterFailover: { rank: RANK.timer, alternatives: FASTER_FAILOVER },
+  /** The delay was set to ride out short faults, so some of it is kept if that is enough. */
+  failoverDelay: { rank: RANK.timer, alternatives: eachOf(failoverDelayOf(30), failoverDelayOf(0)) },
+});
 
 function failoverDelayOf(seconds: number): Proposal {
   const delayIn = ({ settings }: Store): number =>

@@ -1,9 +1,11 @@
 /** Fixes for how the members of a store start, step down and take over. */
+
 import { valueAt } from "../../base/units/plain-data.ts";
 import { quorumOf } from "../../cluster/applications/rules/model.ts";
 import { majorityOf } from "../../cluster/applications/rules/quorum.ts";
 import { setMembers } from "../workloads/remedy.ts";
-import { fixOf } from "./fix.ts";
+import { REPLACE_ARBITER } from "./arbiter.ts";
+import { defineFixes, eachOf, type Proposal, RANK, type Situation } from "./fix.ts";
 import { updateSteps, withManualSteps } from "./manual-steps.ts";
 import { CLOUDNATIVEPG } from "./replication.ts";
 import { patroniEdits, patroniSteps, rewritten, values, withVariables } from "./setting-text.ts";
@@ -11,7 +13,7 @@ import { changeTo, ofStore, resourceOf } from "./store.ts";
 
 const MIN_REPLICAS = "min_(?:replicas|slaves)_to_write";
 
-export const FAILSAFE = fixOf(
+const FAILSAFE = eachOf(
   ofStore((store) =>
     store.application.election !== "lease" || store.application.failsafe
       ? undefined
@@ -26,7 +28,7 @@ export const FAILSAFE = fixOf(
   ),
 );
 
-export const NO_SMART_SHUTDOWN = fixOf(
+const NO_SMART_SHUTDOWN = eachOf(
   ofStore((store) => {
     const cluster = resourceOf(store, CLOUDNATIVEPG);
     return {
@@ -40,7 +42,7 @@ export const NO_SMART_SHUTDOWN = fixOf(
 );
 
 /** With one replica, the loss of either pod would stop the writes. */
-export const MIN_REPLICAS_TO_WRITE = fixOf(
+const MIN_REPLICAS_TO_WRITE = eachOf(
   ofStore(({ application, holders, targets }) => {
     if (application.profile !== "redis-sentinel" || holders < 3) return undefined;
     const flag = "--min-replicas-to-write 1";
@@ -62,7 +64,7 @@ export const MIN_REPLICAS_TO_WRITE = fixOf(
 );
 
 /** Neither setting goes below what a majority needs. */
-export const REDIS_QUORUM = fixOf(
+const REDIS_QUORUM = eachOf(
   ofStore(({ application, targets }) => {
     const votes = quorumOf(application);
     if (votes === undefined || votes.quorum <= majorityOf(votes.members)) return undefined;
@@ -82,7 +84,7 @@ export const REDIS_QUORUM = fixOf(
   }),
 );
 
-export const PARALLEL_START = fixOf(({ files, subject }) => {
+function parallelStart({ files, subject }: Situation): ReturnType<Proposal> {
   const { source, manager } = files.manifests().target(subject) ?? {};
   if (!files.canEditManifests || source === undefined || manager !== undefined) return undefined;
   const edits = setMembers(source, ["spec"], { podManagementPolicy: "Parallel" });
@@ -91,9 +93,9 @@ export const PARALLEL_START = fixOf(({ files, subject }) => {
     changeTo(subject, "podManagementPolicy OrderedReady -> Parallel", edits, cost),
     updateSteps(files, edits),
   );
-});
+}
 
-export const DATA_MEMBER = fixOf(
+const DATA_MEMBER = eachOf(
   ofStore((store) => {
     const resource = resourceOf(store, "MongoDBCommunity.mongodbcommunity.mongodb.com");
     const [members, arbiters] = ["members", "arbiters"].map((key) =>
@@ -115,3 +117,12 @@ export const DATA_MEMBER = fixOf(
     };
   }),
 );
+
+export const FIXES = defineFixes({
+  failsafe: { rank: RANK.setting, alternatives: FAILSAFE },
+  smartShutdown: { rank: RANK.setting, alternatives: NO_SMART_SHUTDOWN },
+  minReplicasToWrite: { rank: RANK.setting, alternatives: MIN_REPLICAS_TO_WRITE },
+  redisQuorum: { rank: RANK.setting, alternatives: REDIS_QUORUM },
+  parallelStart: { rank: RANK.setting, alternatives: [[parallelStart]] },
+  dataMember: { rank: RANK.setting, alternatives: [REPLACE_ARBITER, ...DATA_MEMBER] },
+});

@@ -1,10 +1,17 @@
-/** A fix is the part of a remedy that can be simulated: pure functions from the files and a diagnosis to edits that might help. */
+/**
+ * A fix is the part of a remedy that can be simulated: pure functions from the files and a diagnosis to edits that might help.
+ *
+ * Each fix is defined once, beside its code, in the `FIXES` that a file of this folder or a product's fixes.ts exports. table.ts
+ * is generated from those files, and its keys are the type `FixName`. For example, timers.ts defines
+ * `gracePeriod: { rank: RANK.timer, alternatives: [[gracePeriod]] }`, and a cause advises it with `fix("gracePeriod", text)`.
+ * The words stay with the cause (remedies/list), because they depend on the diagnosis, and because a report must not load this folder.
+ */
 
 import type { CompactRun } from "../../base/metrics/replication.ts";
 import type { Operation } from "../../base/operations.ts";
 import type { FailureModel } from "../../cluster/model/failures.ts";
 import type { Model } from "../../cluster/model/model.ts";
-import type { Need } from "../list/remedy.ts";
+import type { Need, NeedDetails } from "../list/remedy.ts";
 import type { Edit } from "../manifests/edits.ts";
 import type { Question } from "../safety.ts";
 import type { Obstacle } from "../workloads/remedy.ts";
@@ -45,7 +52,7 @@ export interface Change {
 }
 
 /** What went wrong in one version of the files. */
-export interface Situation extends Omit<Need, "fix"> {
+export interface Situation extends NeedDetails {
   /**
    * They have the edits of the earlier changes. The search drops changes and then asks again, so a proposal reads every index
    * and old value from here.
@@ -72,7 +79,21 @@ export type Proposal = (situation: Situation) => Change | Obstacle | undefined;
 /** Proposals that are made and dropped together, such as a second replica and its spread. The first must apply. */
 export type Alternative = readonly [Proposal, ...Proposal[]];
 
+/** An outage can have several causes. Across their lists, the search tries the fixes with the lowest rank first. */
+export const RANK = {
+  /** It explains the other causes too, or shows that no fix can help. */
+  first: -1,
+  /** Settings and replicas. */
+  setting: 0,
+  /** A shorter timer reacts to short glitches too. */
+  timer: 1,
+  /** It costs money, or gives up a guarantee. */
+  costly: 2,
+  last: 9,
+} as const;
+
 export interface Fix {
+  readonly rank: (typeof RANK)[keyof typeof RANK];
   /** From the mildest to the strongest. */
   readonly alternatives: readonly Alternative[];
   /**
@@ -80,6 +101,13 @@ export interface Fix {
    * estimated subjects with one entry for each unit. The search asks for more while they help, and drops those that are left over.
    */
   readonly units?: (situation: Situation) => readonly string[];
+  /** What the fix is limited to, as a clause. A fix without it edits one setting wherever it finds it. */
+  readonly limit?: string;
+}
+
+/** The keys are the names of the fixes. They appear in JSON, so they must not change. */
+export function defineFixes<Name extends string>(fixes: Record<Name, Fix>): Readonly<Record<Name, Fix>> {
+  return fixes;
 }
 
 /** Returns the failure to which the cause is attributed, or else all those of the run. */
@@ -89,8 +117,8 @@ export function failuresBehind({ failures, cause }: Situation): readonly Failure
 }
 
 /** Each proposal is an alternative. */
-export function fixOf(...proposals: readonly Proposal[]): Fix {
-  return { alternatives: proposals.map((proposal) => [proposal]) };
+export function eachOf(...proposals: readonly Proposal[]): Alternative[] {
+  return proposals.map((proposal) => [proposal]);
 }
 
 /** Returns undefined if there are no edits. */

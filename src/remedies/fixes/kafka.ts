@@ -4,7 +4,7 @@ import { listText, nameText } from "../../base/words.ts";
 import { LABEL_ZONE } from "../../kube/api/well-known.ts";
 import type { Edit, WrittenObject } from "../manifests/edits.ts";
 import { setMembers } from "../workloads/remedy.ts";
-import type { Fix } from "./fix.ts";
+import { defineFixes, RANK } from "./fix.ts";
 import { BEFORE, scenarioOnlyStep } from "./manual-steps.ts";
 import { rewritten, values } from "./setting-text.ts";
 import { ofStore, resourceOf, type Store } from "./store.ts";
@@ -117,9 +117,12 @@ const twoInSync = ofStore((store, { cause }) => {
   };
 });
 
-export const PARTITIONS: Fix = {
-  alternatives: [[numbers(USUAL_FACTOR), twoInSync, racks], [numbers(1), racks], [racks]],
-};
+export const FIXES = defineFixes({
+  partitions: {
+    rank: RANK.setting,
+    alternatives: [[numbers(USUAL_FACTOR), twoInSync, racks], [numbers(1), racks], [racks]],
+  },
+});
 
 /** `isAssumed` is true if nothing states the brokers' default. */
 function changed(

@@ -6,21 +6,24 @@ import type { YamlPath } from "../../kube/read/yaml-document.ts";
 import type { NodePoolInput } from "../../scenario/schema/topology.ts";
 import { itemsAt } from "../workloads/remedy.ts";
 import type { EditedFiles } from "./files.ts";
-import { type Fix, fixOf, type Proposal, type Situation } from "./fix.ts";
+import { defineFixes, eachOf, type Proposal, RANK, type Situation } from "./fix.ts";
 import { BEFORE, scenarioOnlyStep } from "./manual-steps.ts";
 import { missingNodes, type Pool } from "./missing-nodes.ts";
 
-/** A higher limit of an autoscaler costs nothing until the failure, so it comes before nodes that always run. */
-export const MORE_NODES: Fix = {
-  ...fixOf(higherMaximum, oneMoreNode),
-  units: (situation) => {
-    const missing = missingNodes(situation, poolsOf(situation.files));
-    const subjects = missing.map(({ centre, name }) =>
-      formatSubject({ kind: "nodepool", namespace: centre, name }),
-    );
-    return subjects.length > 0 ? subjects : [situation.subject];
+export const FIXES = defineFixes({
+  /** A higher limit of an autoscaler costs nothing until the failure, so it comes before nodes that always run. */
+  nodes: {
+    rank: RANK.costly,
+    alternatives: eachOf(higherMaximum, oneMoreNode),
+    units: (situation) => {
+      const missing = missingNodes(situation, poolsOf(situation.files));
+      const subjects = missing.map(({ centre, name }) =>
+        formatSubject({ kind: "nodepool", namespace: centre, name }),
+      );
+      return subjects.length > 0 ? subjects : [situation.subject];
+    },
   },
-};
+});
 
 function higherMaximum(situation: Situation): ReturnType<Proposal> {
   const { files, run } = situation;

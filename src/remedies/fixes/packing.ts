@@ -9,13 +9,17 @@ import { EMPTY_CONFIGURATION } from "../../scenario/schema/scheduler.ts";
 import { configurationFile } from "../../scenario/tuning-settings.ts";
 import { questionFor } from "../safety.ts";
 import { itemsAt } from "../workloads/remedy.ts";
-import { fixOf } from "./fix.ts";
+import { defineFixes, type Proposal, RANK, type Situation } from "./fix.ts";
 import { scenarioOnlyStep } from "./manual-steps.ts";
 
 const [PLUGIN, STRATEGY] = ["NodeResourcesFit", "MostAllocated"];
 const SCHEDULER = ["controlPlane", "scheduler"];
 
-export const PACKING = fixOf(({ files, model }) => {
+export const FIXES = defineFixes({
+  packing: { rank: RANK.setting, alternatives: [[proposePacking]] },
+});
+
+function proposePacking({ files, model }: Situation): ReturnType<Proposal> {
   const written = files.field([...SCHEDULER, "configuration"]) ?? EMPTY_CONFIGURATION;
   const { parsed, from } = files.opened;
   // A patch cannot reach the file of a configuration, so the scenario gets a changed copy.
@@ -54,4 +58,4 @@ export const PACKING = fixOf(({ files, model }) => {
       scenarioOnlyStep("Add this profile to the --config of kube-scheduler, and then restart the workloads"),
     ],
   };
-});
+}

@@ -11,11 +11,19 @@ import { listText } from "../../base/words.ts";
 import type { Model } from "../../cluster/model/model.ts";
 import { fullReference } from "../../scenario/scalars.ts";
 import type { ActorInput, StepInput } from "../../scenario/schema/actors.ts";
-import { changeOf, fixOf } from "./fix.ts";
+import { changeOf, defineFixes, type Proposal, RANK, type Situation } from "./fix.ts";
 import { scenarioOnlyStep, withManualSteps } from "./manual-steps.ts";
 
+export const FIXES = defineFixes({
+  parallelSteps: {
+    rank: RANK.setting,
+    alternatives: [[parallelSteps]],
+    limit: "Seatrial divides only a runbook with slow steps for several independent stores",
+  },
+});
+
 /** The subject is the name of a runbook. */
-export const PARALLEL_STEPS = fixOf(({ files, model, subject }) => {
+function parallelSteps({ files, model, subject }: Situation): ReturnType<Proposal> {
   const { actors = [] } = files.edited().parsed.scenario.spec;
   // Another actor that waits for a runbook would otherwise wait for only a part of it.
   const awaited = actors.flatMap((actor) => actor.do.flatMap((step) => step.waitUntil?.finished ?? []));
@@ -45,7 +53,7 @@ export const PARALLEL_STEPS = fixOf(({ files, model, subject }) => {
     ...(worksWithoutEtcd ? [access] : []),
     scenarioOnlyStep(`Split the runbook ${subject} among the teams, and put each of them on call`),
   ]);
-});
+}
 
 /** Returns the actors that replace the runbook, or none if they would save no time. The first keeps its name. */
 export function inTeams(actor: ActorInput, model: Model): ActorInput[] {

@@ -3,9 +3,14 @@ import { parseSubject } from "../../base/metrics/subject.ts";
 import { valueAt } from "../../base/units/plain-data.ts";
 import { ROUTING_DEFAULTS } from "../../scenario/defaults.ts";
 import { itemsAt } from "../workloads/remedy.ts";
-import { fixOf } from "./fix.ts";
+import { defineFixes, type Proposal, RANK, type Situation } from "./fix.ts";
 
-export const REROUTING = fixOf(({ files, model: { topology, provider } }) => {
+export const FIXES = defineFixes({
+  rerouting: { rank: RANK.setting, alternatives: [[rerouting]] },
+  serviceCheck: { rank: RANK.setting, alternatives: [[serviceCheck]] },
+});
+
+function rerouting({ files, model: { topology, provider } }: Situation): ReturnType<Proposal> {
   if (provider !== undefined) return { obstacle: "The provider routes the network between its zones." };
   const bfd = { interval: ROUTING_DEFAULTS.bfdInterval, multiplier: ROUTING_DEFAULTS.bfdMultiplier };
   const { routing } = topology;
@@ -24,10 +29,10 @@ export const REROUTING = fixOf(({ files, model: { topology, provider } }) => {
     caveats: ["BFD also gives up a link after a short glitch."],
     manualSteps: [`Configure ${timers} on the routers between the centres.`],
   };
-});
+}
 
 /** The subject is a Service to which users send requests. A name checks only one. */
-export const SERVICE_CHECK = fixOf(({ files, subject }) => {
+function serviceCheck({ files, subject }: Situation): ReturnType<Proposal> {
   const { namespace, name } = parseSubject(subject);
   const service = `${namespace}/${name}`;
   const notes = {
@@ -53,4 +58,4 @@ export const SERVICE_CHECK = fixOf(({ files, subject }) => {
     }),
     ...notes,
   };
-});
+}

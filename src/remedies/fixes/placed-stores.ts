@@ -8,7 +8,7 @@ import { APPLICATION_DEFAULTS } from "../../scenario/defaults.ts";
 import { EXTERNAL_PRESETS, offersStandby, standbyLimit } from "../../scenario/external/presets.ts";
 import { durationUs } from "../../scenario/scalars.ts";
 import type { ExternalInput } from "../../scenario/schema/external.ts";
-import { type Change, fixOf, type Proposal, type Situation } from "./fix.ts";
+import { type Change, defineFixes, eachOf, type Proposal, RANK, type Situation } from "./fix.ts";
 import { changeTo, sparedCentres } from "./store.ts";
 
 /** The smallest maxLifetime that HikariCP allows, according to its README. */
@@ -19,10 +19,8 @@ const DNS_TTL_MIN = "5s";
 /** An entry as it is written, with its path. One of `spec.storage` has only some of these fields. */
 export type PlacedEntry = Partial<ExternalInput> & { readonly path: YamlPath };
 
-export const PLACED_REPLICAS = fixOf(ofEntry(witness), ofEntry(replicas));
-
 /** A runbook must still promote it. */
-export const STANDBY = fixOf(
+const STANDBY = eachOf(
   ofEntry(({ path, centres = [], standby, price, preset = "" }, situation) => {
     const spared = sparedCentres(situation);
     const home = situation.model.topology.centres.find(({ name }) => name === centres[0]);
@@ -50,15 +48,7 @@ export const STANDBY = fixOf(
   }),
 );
 
-export const SEMI_SYNC = fixOf(
-  placedMode(
-    "sync",
-    "semiSync",
-    "The primary then continues without a lost replica, and a second failure can lose writes.",
-  ),
-);
-
-export const DNS_TTL = fixOf(
+const DNS_TTL = eachOf(
   ofEntry(({ path, dnsTtl, preset = "" }, { files, subject }) => {
     const product = EXTERNAL_PRESETS[preset];
     const ttl = product?.dnsTtl ?? DNS_TTL_MIN;
@@ -78,7 +68,7 @@ export const DNS_TTL = fixOf(
   }),
 );
 
-export const CONNECTION_LIFETIME = fixOf(
+const CONNECTION_LIFETIME = eachOf(
   ofEntry(({ name = "", service = name }, { files, subject }) => {
     const longer = Object.entries({ calls: "to", traffic: "service" }).flatMap(([list, key]) =>
       [files.field(["workload", list]) ?? []].flat().flatMap((caller, index) => {
@@ -100,6 +90,25 @@ export const CONNECTION_LIFETIME = fixOf(
     return change && { ...change, manualSteps: [step] };
   }),
 );
+
+export const FIXES = defineFixes({
+  placedReplicas: { rank: RANK.setting, alternatives: eachOf(ofEntry(witness), ofEntry(replicas)) },
+  standby: { rank: RANK.setting, alternatives: STANDBY },
+  semiSync: {
+    rank: RANK.setting,
+    alternatives: [
+      [
+        placedMode(
+          "sync",
+          "semiSync",
+          "The primary then continues without a lost replica, and a second failure can lose writes.",
+        ),
+      ],
+    ],
+  },
+  dnsTtl: { rank: RANK.setting, alternatives: DNS_TTL },
+  connectionLifetime: { rank: RANK.setting, alternatives: CONNECTION_LIFETIME },
+});
 
 /** Only a mode that the scenario states is changed, because that of a preset or a product is fixed. */
 export function placedMode(from: string, to: string, cost: string): Proposal {

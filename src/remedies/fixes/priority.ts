@@ -10,12 +10,30 @@ import { podRequestsOf } from "../../policies/framework/pod-requests.ts";
 import { higherPriority } from "../workloads/pods.ts";
 import { aboveItsClass, atLeastClass, classOf } from "../workloads/priorities.ts";
 import { type Remedy, setMembers } from "../workloads/remedy.ts";
-import { fixOf, type Situation } from "./fix.ts";
+import { defineFixes, type Proposal, RANK, type Situation } from "./fix.ts";
 import { ofWorkload } from "./workloads.ts";
 
 const COST = "Other pods stay Pending while the nodes are full.";
 
-export const PRIORITY = fixOf((situation) => {
+export const FIXES = defineFixes({
+  priority: { rank: RANK.setting, alternatives: [[priority]] },
+  /** Large pods preempt others instead of needing a gap. A Job is not ranked above the pods that serve. */
+  gapPriority: {
+    rank: RANK.setting,
+    alternatives: [
+      [
+        ofWorkload((target, cluster) =>
+          isScalable(target.workload)
+            ? (aboveItsClass(target, cluster) ?? higherPriority(target, cluster))
+            : undefined,
+        ),
+      ],
+    ],
+  },
+  daemonPriority: { rank: RANK.setting, alternatives: [[daemonPriority]] },
+});
+
+function priority(situation: Situation): ReturnType<Proposal> {
   const { files, model, subject, root } = situation;
   const needed = neededWorkloads(situation);
   const preemptor = root?.kind === "evicted" && root.by === "scheduler" ? root.preemptor : undefined;
@@ -34,16 +52,7 @@ export const PRIORITY = fixOf((situation) => {
   const name = preemptor && files.manifests().target(preemptor)?.workload.template.spec.priorityClassName;
   const change = ofWorkload(name ? priorityClass(name) : higherPriority)(situation);
   return change && "edits" in change ? { ...change, caveats: [COST] } : change;
-});
-
-/** Large pods preempt others instead of needing a gap. A Job is not ranked above the pods that serve. */
-export const GAP_PRIORITY = fixOf(
-  ofWorkload((target, cluster) =>
-    isScalable(target.workload)
-      ? (aboveItsClass(target, cluster) ?? higherPriority(target, cluster))
-      : undefined,
-  ),
-);
+}
 
 /** Returns the workloads whose pods those of `subject` can preempt: they have a lower priority, and can use the same nodes. */
 export function preemptedBy(subject: string, model: Model): string[] {
@@ -70,7 +79,7 @@ export function preemptedBy(subject: string, model: Model): string[] {
 }
 
 /** A DaemonSet gets the highest class that another workload has, whose pods then preempt only pods that can move. */
-export const DAEMON_PRIORITY = fixOf((situation) => {
+function daemonPriority(situation: Situation): ReturnType<Proposal> {
   const { files, model } = situation;
   const classes = model.objects.filter(isWorkload).flatMap((workload) => {
     const target = files.manifests().target(subjectOf(workload));
@@ -78,7 +87,7 @@ export const DAEMON_PRIORITY = fixOf((situation) => {
   });
   const [highest] = classes.filter(({ mayPreempt }) => mayPreempt).sort((a, b) => b.value - a.value);
   return highest && ofWorkload(atLeastClass(highest))(situation);
-});
+}
 
 /** A pod cannot preempt one of its own class. The classes of the system are not for applications. */
 function priorityClass(name: string): Remedy {

@@ -2,7 +2,7 @@
 import { autoscalerOf } from "../manifests/targets.ts";
 import { setMembers } from "../workloads/remedy.ts";
 import { minimumOf, questionAboutMaximum, scaleTo, writtenAutoscaler } from "../workloads/scaling.ts";
-import { type Fix, fixOf, type Proposal, type Situation } from "./fix.ts";
+import { defineFixes, type Proposal, RANK, type Situation } from "./fix.ts";
 import { maximumOf, ofWorkload, scaling } from "./workloads.ts";
 
 /** An overload that leaves hardly a pod says little about the number that is needed. */
@@ -10,19 +10,9 @@ const GROWTH_MAX = 3;
 /** The step for an overload that was not measured in cores. */
 const GROWTH_USUAL = 1.25;
 
-export const SPARE_REPLICAS: Fix = {
-  ...fixOf(ofWorkload((target) => scaleTo(target, (minimumOf(target) ?? 0) + 1, Number.POSITIVE_INFINITY))),
-  units: (situation) => {
-    const { files, subject, run } = situation;
-    const target = files.manifests().target(subject);
-    const minimum = target && minimumOf(target);
-    if (target === undefined || minimum === undefined) return [];
-    // An autoscaler can have run more pods than its minimum.
-    const running =
-      autoscalerOf(target) && run.facts.workloadPods?.find(({ of }) => of === subject)?.countBefore;
-    return missingPods(situation, Math.max(running ?? minimum, minimum), minimum);
-  },
-};
+export const oneMorePod = ofWorkload((target) =>
+  scaleTo(target, (minimumOf(target) ?? 0) + 1, Number.POSITIVE_INFINITY),
+);
 
 const higherMaximum: Proposal = (situation) => {
   const old = maximumOf({ ...situation, files: situation.files.original });
@@ -59,13 +49,32 @@ const higherMaximum: Proposal = (situation) => {
   };
 };
 
-export const MAX_REPLICAS: Fix = {
-  ...fixOf(higherMaximum),
-  units: (situation) => {
-    const maximum = maximumOf(situation);
-    return maximum === undefined ? [] : missingPods(situation, maximum, maximum);
+export const FIXES = defineFixes({
+  spareReplicas: {
+    rank: RANK.setting,
+    alternatives: [[oneMorePod]],
+    units: missingReplicas,
   },
-};
+  maxReplicas: {
+    rank: RANK.setting,
+    alternatives: [[higherMaximum]],
+    units: (situation) => {
+      const maximum = maximumOf(situation);
+      return maximum === undefined ? [] : missingPods(situation, maximum, maximum);
+    },
+  },
+});
+
+export function missingReplicas(situation: Situation): string[] {
+  const { files, subject, run } = situation;
+  const target = files.manifests().target(subject);
+  const minimum = target && minimumOf(target);
+  if (target === undefined || minimum === undefined) return [];
+  // An autoscaler can have run more pods than its minimum.
+  const running =
+    autoscalerOf(target) && run.facts.workloadPods?.find(({ of }) => of === subject)?.countBefore;
+  return missingPods(situation, Math.max(running ?? minimum, minimum), minimum);
+}
 
 /** Returns the units that raise the setting `current` to what the load needs, given that `running` pods were too few. */
 function missingPods({ subject, cause }: Situation, running: number, current: number): string[] {

@@ -6,7 +6,7 @@ import { LABEL_ZONE } from "../../kube/api/well-known.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
 import { setMembers } from "../workloads/remedy.ts";
 import { synchronousCopies } from "./data.ts";
-import { fixOf, type Proposal } from "./fix.ts";
+import { defineFixes, eachOf, type Proposal, RANK } from "./fix.ts";
 import { editsPatroniBootstrap } from "./manual-steps.ts";
 import { placedMode } from "./placed-stores.ts";
 import {
@@ -36,7 +36,7 @@ const COSTS: Readonly<Record<Mode, string>> = {
 /**
  * One more replica confirms each write. Then the primary stops writing alone, or else all replicas confirm, with a timeout.
  */
-export const SYNC_REPLICATION = fixOf(
+const SYNC_REPLICATION = eachOf(
   synchronousCopies(1),
   synchronousCopies(Number.POSITIVE_INFINITY),
   placedMode("async", "semiSync", COSTS.semiSync),
@@ -57,14 +57,7 @@ export const instancesOverZones: Proposal = ({ files, model, subject }) => {
   return { of: nameText(subject), summary: "spread over zones", topic: "spread", edits, caveats: [] };
 };
 
-export const FEWER_CONFIRMATIONS = fixOf(
-  replication(
-    ({ mode, replicas }) => ({ mode, replicas: replicas - 1 }),
-    "A write is then on fewer replicas when it is acknowledged.",
-  ),
-);
-
-export const QUORUM_COMMIT = fixOf(
+const QUORUM_COMMIT = eachOf(
   ofStore((store) =>
     resourceOf(store, "postgresql.acid.zalan.do")
       ? { obstacle: "The synchronous_mode of Zalando's resource is true or false, and cannot be quorum." }
@@ -80,7 +73,7 @@ export const QUORUM_COMMIT = fixOf(
 );
 
 /** Corrects the store's own defaults, and each client that names one of its Services. */
-export const CONFIRMED_WRITES = fixOf(
+const CONFIRMED_WRITES = eachOf(
   ofStore((store) => {
     const { application, targets } = store;
     const [first] = targets;
@@ -116,6 +109,23 @@ export const CONFIRMED_WRITES = fixOf(
     };
   }),
 );
+
+export const FIXES = defineFixes({
+  syncReplication: { rank: RANK.setting, alternatives: SYNC_REPLICATION },
+  fewerConfirmations: {
+    rank: RANK.setting,
+    alternatives: [
+      [
+        replication(
+          ({ mode, replicas }) => ({ mode, replicas: replicas - 1 }),
+          "A write is then on fewer replicas when it is acknowledged.",
+        ),
+      ],
+    ],
+  },
+  quorumCommit: { rank: RANK.setting, alternatives: QUORUM_COMMIT },
+  confirmedWrites: { rank: RANK.setting, alternatives: CONFIRMED_WRITES },
+});
 
 /** `next` gets the simulated replication, in which asynchronous is `sync` with 0 replicas, and the number of all replicas. */
 function replication(next: (old: Replication, all: number) => Replication, cost?: string): Proposal {

@@ -7,18 +7,27 @@ import { allSteps, restartSteps, safeToRestart } from "../../scenario/applicatio
 import { fullReference } from "../../scenario/scalars.ts";
 import type { ActorInput, StepInput } from "../../scenario/schema/actors.ts";
 import { itemsAt } from "../workloads/remedy.ts";
-import { fixOf } from "./fix.ts";
+import { defineFixes, type Proposal, RANK, type Situation } from "./fix.ts";
 import { scenarioOnlyStep } from "./manual-steps.ts";
 import { lossIn } from "./runbook-edits.ts";
 
 /** A shorter outage evicts no pod, because a node is not even NotReady yet. */
 const OUTAGE_MIN = "1m";
 
+export const FIXES = defineFixes({
+  restart: {
+    rank: RANK.setting,
+    alternatives: [[restart]],
+    limit: "Seatrial restarts only Deployments with rolling updates and without data",
+  },
+  restartAfterOutage: { rank: RANK.setting, alternatives: [[restartAfterOutage]] },
+});
+
 /**
  * The restart joins a way back that runs after every stated loss of the site. Without one, it gets a runbook of its own. No
  * restart moves a pod to a node that is still cordoned or out of service, so the steps that undo this come first.
  */
-export const RESTART_AFTER_REPAIR = fixOf(({ files, model, subject, risk }) => {
+function restart({ files, model, subject, risk }: Situation): ReturnType<Proposal> {
   const repair = risk?.repair;
   if (repair === undefined || !safeToRestart(model).includes(subject)) return undefined;
   const { place, forgottenSteps = [] } = repair;
@@ -65,10 +74,10 @@ export const RESTART_AFTER_REPAIR = fixOf(({ files, model, subject, risk }) => {
       ? [...written.slice(0, -1), { ...last, rolloutRestart: [...restarted, subject] }]
       : [...written, ...missing, ...stepsFor(repair, subject)];
   return { ...change, edits: files.set(["actors", index], { do: steps }) };
-});
+}
 
 /** The run itself has an earlier outage, which has moved the pods to the place that a later failure takes. */
-export const RESTART_AFTER_OUTAGE = fixOf(({ files, model, subject, failures, cause }) => {
+function restartAfterOutage({ files, model, subject, failures, cause }: Situation): ReturnType<Proposal> {
   const [loss] = failures
     .filter(({ name, repairUs }) => repairUs !== undefined && name !== cause?.failure)
     .flatMap((failure) => lossIn(failure, model.topology) ?? []);
@@ -99,7 +108,7 @@ export const RESTART_AFTER_OUTAGE = fixOf(({ files, model, subject, failures, ca
     ],
     assumes: "the restart begins as soon as the nodes are Ready",
   };
-});
+}
 
 function newRunbook(repair: RepairedSite, subject: string): ActorInput {
   const { site } = repair;

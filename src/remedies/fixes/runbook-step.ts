@@ -11,7 +11,7 @@ import { centreAt } from "../../cluster/network/rules/locations.ts";
 import { etcdPart, type RunbookPart, storePart } from "../../scenario/applications/runbook-steps.ts";
 import { unmetNeed } from "../../scenario/compile/data-steps.ts";
 import { TIMES } from "../../scenario/init/study/actors.ts";
-import { fixOf, type Proposal, type Situation } from "./fix.ts";
+import { defineFixes, eachOf, type Proposal, RANK, type Situation } from "./fix.ts";
 import { centresAt, type Loss, lossIn, phaseOf, runbookFor, storeIn, withSteps } from "./runbook-edits.ts";
 
 interface Addition extends RunbookPart {
@@ -25,8 +25,14 @@ const COSTS = {
   fence: "Fenced members stay out until people let them in again.",
 } as const;
 
-/** The subject is `etcd`, a store, or what fails. A run does not tell where a store has replicas left, so each successor is tried. */
-export const RUNBOOK_STEP = fixOf(...[0, 1, 2].map(missingStep));
+export const FIXES = defineFixes({
+  /** The subject is `etcd`, a store, or what fails. A run does not tell where a store has replicas left, so each successor is tried. */
+  runbookStep: {
+    rank: RANK.setting,
+    alternatives: eachOf(...[0, 1, 2].map(missingStep)),
+    limit: "Seatrial adds only a documented step that the runbook for a lost centre, site or cluster lacks",
+  },
+});
 
 function missingStep(nth: number): Proposal {
   return (situation) => {

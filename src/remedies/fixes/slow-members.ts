@@ -6,13 +6,18 @@ import { parseSubject } from "../../base/metrics/subject.ts";
 import { listText, nameText } from "../../base/words.ts";
 import { FENCE_TIME } from "../../scenario/applications/runbook-steps.ts";
 import { itemsAt } from "../workloads/remedy.ts";
-import { fixOf } from "./fix.ts";
+import { defineFixes, type Proposal, RANK, type Situation } from "./fix.ts";
 import { scenarioOnlyStep } from "./manual-steps.ts";
 
 /** The time until the alert, and again until the first step. Together they outlast the usual automatic failover. */
 export const REACTION = "1m";
 
-export const LEAVE_SLOW_CENTRE = fixOf(({ files, run: { causes } }) => {
+export const FIXES = defineFixes({
+  leaveSlowCentre: { rank: RANK.setting, alternatives: [[leaveSlowCentre]] },
+  weakerReplication: { rank: RANK.setting, alternatives: [[weakerReplication]] },
+});
+
+function leaveSlowCentre({ files, run: { causes } }: Situation): ReturnType<Proposal> {
   const found = causes.flatMap(({ of, object, facts: { commit } = {} }) =>
     commit && "centre" in commit && commit.delayedBy !== "standby"
       ? { service: parseSubject(of), object, commit }
@@ -53,8 +58,10 @@ export const LEAVE_SLOW_CENTRE = fixOf(({ files, run: { causes } }) => {
     ],
     assumes: `the alert and the decision take ${REACTION} each${fences ? `, and the fence takes ${FENCE_TIME}` : ""}`,
   };
-});
+}
 
-export const WEAKER_REPLICATION = fixOf(({ subject }) => ({
-  obstacle: `Letting ${nameText(subject)} write without waiting for replicas would give up an RPO of 0.`,
-}));
+function weakerReplication({ subject }: Situation): ReturnType<Proposal> {
+  return {
+    obstacle: `Letting ${nameText(subject)} write without waiting for replicas would give up an RPO of 0.`,
+  };
+}

@@ -11,7 +11,7 @@ import { autoscalerOf, type FixTarget } from "../manifests/targets.ts";
 import { keepApart, keepAway, onePodEach } from "../workloads/keep-apart.ts";
 import { minimumOf } from "../workloads/scaling.ts";
 import { type Spread, selectorOfAll, votingWorkloadsOf } from "../workloads/spread-constraints.ts";
-import { type Change, type Fix, failuresBehind, fixOf, type Proposal, type Situation } from "./fix.ts";
+import { type Change, defineFixes, failuresBehind, type Proposal, RANK, type Situation } from "./fix.ts";
 import { skipTaintedZones } from "./tainted-zones.ts";
 import { ofWorkload } from "./workloads.ts";
 
@@ -26,18 +26,23 @@ const TOPOLOGY_KEYS: Partial<Record<FailureTarget["kind"], string>> = {
 
 export const STRICTEST_SPREAD = ownPods("Ignore");
 
-export const SPREAD: Fix = {
-  alternatives: [
-    [allMembers],
-    [ownPods("preferred")],
-    [ownPods("Honor")],
-    [STRICTEST_SPREAD, skipTaintedZones],
-    [renderedAntiAffinity],
-  ],
-};
+export const FIXES = defineFixes({
+  spread: {
+    rank: RANK.setting,
+    alternatives: [
+      [allMembers],
+      [ownPods("preferred")],
+      [ownPods("Honor")],
+      [STRICTEST_SPREAD, skipTaintedZones],
+      [renderedAntiAffinity],
+    ],
+    limit: "Seatrial knows no stricter spread that it can write for these pods",
+  },
+  keepAway: { rank: RANK.setting, alternatives: [[proposeKeepAway]] },
+});
 
 /** A pod that cannot be replicated stays away from the workloads with which it must not fail. */
-export const KEEP_AWAY = fixOf((situation) => {
+function proposeKeepAway(situation: Situation): ReturnType<Proposal> {
   const { files, subject, risk } = situation;
   const [own, ...others] = [subject, ...(risk?.others ?? [])].flatMap(
     (one) => files.manifests().target(one) ?? [],
@@ -47,7 +52,7 @@ export const KEEP_AWAY = fixOf((situation) => {
   if (own === undefined || holdsData(own) || keys.some((key) => domainCount(situation, key) <= taken))
     return undefined;
   return ofWorkload(keepAway(keys, others))(situation);
-});
+}
 
 function ownPods(spread: Spread): Proposal {
   return (situation) => {

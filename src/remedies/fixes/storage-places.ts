@@ -3,15 +3,20 @@ import { parseSubject } from "../../base/metrics/subject.ts";
 import { listText, nameText } from "../../base/words.ts";
 import { LABEL_ZONE } from "../../kube/api/well-known.ts";
 import { itemsAt, setMembers } from "../workloads/remedy.ts";
-import { fixOf } from "./fix.ts";
+import { defineFixes, type Proposal, RANK, type Situation } from "./fix.ts";
 import { scenarioOnlyStep, updateSteps, withManualSteps } from "./manual-steps.ts";
 import { changeTo } from "./store.ts";
 import { writtenClass } from "./volumes.ts";
 
 const REQUIRED = ["affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution"];
 
+export const FIXES = defineFixes({
+  nearStorage: { rank: RANK.setting, alternatives: [[nearStorage]] },
+  anyServerNode: { rank: RANK.setting, alternatives: [[anyServerNode]] },
+});
+
 /** Keeps a workload out of the centres in which its storage has no replica. */
-export const NEAR_STORAGE = fixOf(({ files, model, subject, cause }) => {
+function nearStorage({ files, model, subject, cause }: Situation): ReturnType<Proposal> {
   const { source, paths } = (files.canEditManifests && files.manifests().target(subject)) || {};
   const stores = model.placedStores?.filter(({ name }) => name === cause?.facts?.storage?.of) ?? [];
   const zones = model.topology.centres.flatMap(({ id, name }) =>
@@ -35,10 +40,10 @@ export const NEAR_STORAGE = fixOf(({ files, model, subject, cause }) => {
   const edits = setMembers(source, path, { nodeSelectorTerms });
   const cost = "Its pods stay Pending if those zones are full.";
   return changeTo(subject, `nodeAffinity to ${listText(zones, zones.length)}`, edits, cost);
-});
+}
 
 /** Lets Longhorn start the NFS server of a ReadWriteMany volume on any worker. */
-export const ANY_SERVER_NODE = fixOf((situation) => {
+function anyServerNode(situation: Situation): ReturnType<Proposal> {
   const { files, subject } = situation;
   const source = writtenClass(situation, parseSubject(subject).name);
   const inClass = source
@@ -58,4 +63,4 @@ export const ANY_SERVER_NODE = fixOf((situation) => {
         : []),
     ],
   );
-});
+}

@@ -2,11 +2,15 @@
 import { present } from "../../base/assert.ts";
 import { nameText } from "../../base/words.ts";
 import { itemsAt } from "../workloads/remedy.ts";
-import { fixOf } from "./fix.ts";
+import { defineFixes, type Proposal, RANK, type Situation } from "./fix.ts";
 import { storeIn } from "./runbook-edits.ts";
 import { changeTo } from "./store.ts";
 
-export const STRICT_REPLICATION = fixOf(({ files, subject }) => {
+export const FIXES = defineFixes({
+  strictReplication: { rank: RANK.setting, alternatives: [[strictReplication]] },
+});
+
+function strictReplication({ files, subject }: Situation): ReturnType<Proposal> {
   const { actors = [] } = files.edited().parsed.scenario.spec;
   const edits = actors.flatMap((actor, index) => {
     const written = itemsAt(files.field(["actors", index, "do"]), []);
@@ -21,4 +25,4 @@ export const STRICT_REPLICATION = fixOf(({ files, subject }) => {
   });
   const cost = `The writes to ${nameText(subject)} then stop until a replica is back.`;
   return changeTo(subject, "no relaxReplication in the runbooks", edits, cost);
-});
+}

@@ -27,7 +27,14 @@ import type { FixTarget } from "../manifests/targets.ts";
 import { distinctQuestions, type Question, questionFor } from "../safety.ts";
 import { itemsAt, type Remedy, setMembers } from "../workloads/remedy.ts";
 import type { EditedFiles } from "./files.ts";
-import { type Change, fixOf, type WorkloadSituation } from "./fix.ts";
+import {
+  type Change,
+  defineFixes,
+  type Proposal,
+  RANK,
+  type Situation,
+  type WorkloadSituation,
+} from "./fix.ts";
 import { BEFORE } from "./manual-steps.ts";
 import { centresOf } from "./nodes.ts";
 import { type DedicatedPool, dedicatedLabels, type PoolDivision, splitPool } from "./split-pool.ts";
@@ -49,7 +56,11 @@ interface SharedPool {
   readonly dedicated: DedicatedPool;
 }
 
-export const TENANT_POOL = fixOf((situation) => {
+export const FIXES = defineFixes({
+  tenantPool: { rank: RANK.setting, alternatives: [[tenantPool]] },
+});
+
+function tenantPool(situation: Situation): ReturnType<Proposal> {
   const { files, model, subject, ownedPools = [] } = situation;
   const members = tenantsOf(model).find((tenant) => tenant.some(({ key }) => key === subject));
   if (members === undefined) return undefined;
@@ -116,7 +127,7 @@ export const TENANT_POOL = fixOf((situation) => {
       ...changes.flatMap(({ manualSteps = [] }) => manualSteps),
     ],
   };
-});
+}
 
 /** Returns its namespace if it has all the workloads there, and otherwise its first workload. */
 function nameOfTenant([first, ...others]: TenantWorkloads, all: readonly Workload[]): string {

@@ -9,7 +9,7 @@ import { shorterTolerations } from "../workloads/pods.ts";
 import { TOLERATION_SECONDS } from "../workloads/remedy.ts";
 import { minimumOf } from "../workloads/scaling.ts";
 import { namedTolerations } from "../workloads/tolerations.ts";
-import { changeOf, type Fix, fixOf, type Proposal, type Situation } from "./fix.ts";
+import { changeOf, defineFixes, type Proposal, RANK, type Situation } from "./fix.ts";
 import { ofWorkload } from "./workloads.ts";
 
 /**
@@ -23,7 +23,19 @@ const CONNECTION_LIMIT =
 /** With less than this many lease renewals in the grace period, one lost renewal marks a healthy node NotReady. */
 const RENEWALS_MIN = 2.5;
 
-export const SHORTER_GRACE_PERIOD = fixOf(({ files, model }) => {
+export const FIXES = defineFixes({
+  gracePeriod: { rank: RANK.timer, alternatives: [[gracePeriod]] },
+  tolerations: {
+    rank: RANK.timer,
+    alternatives: [
+      [withoutEveryToleration],
+      [withoutEveryToleration, shorterAnyTolerations],
+      [shorterAnyTolerations],
+    ],
+  },
+});
+
+function gracePeriod({ files, model }: Situation): ReturnType<Proposal> {
   const own = clustersOf(model).flatMap(({ model: { controlPlane } }, index) =>
     controlPlane.isManaged ? [] : { index, graceUs: controlPlane.controllerManager.nodeMonitorGracePeriodUs },
   );
@@ -52,15 +64,7 @@ export const SHORTER_GRACE_PERIOD = fixOf(({ files, model }) => {
   const text = "May every workload with one pod, such as a scheduler, run twice while its node is cut off?";
   const question = { text, detail: "If a workload must not, give it a toleration of its own." };
   return change && { ...change, manualSteps: [step], questions: [question] };
-});
-
-export const SHORTER_TOLERATIONS: Fix = {
-  alternatives: [
-    [withoutEveryToleration],
-    [withoutEveryToleration, shorterAnyTolerations],
-    [shorterAnyTolerations],
-  ],
-};
+}
 
 function withoutEveryToleration(situation: Situation): ReturnType<Proposal> {
   const taints = situation.model.topology.nodes.flatMap((node) => node.taints);

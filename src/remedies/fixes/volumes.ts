@@ -14,7 +14,7 @@ import { dataVolumesOf } from "../../scenario/applications/data-storage.ts";
 import { workloadsOf } from "../../scenario/applications/workloads.ts";
 import { type Edit, keyOfManifest, manifestKey, type WrittenObject } from "../manifests/edits.ts";
 import { itemsAt, setMembers } from "../workloads/remedy.ts";
-import { type Change, fixOf, type Proposal, type Situation } from "./fix.ts";
+import { type Change, defineFixes, eachOf, type Proposal, RANK, type Situation } from "./fix.ts";
 import {
   AFTER,
   BEFORE,
@@ -27,7 +27,16 @@ import { changeTo } from "./store.ts";
 
 const CLAIM_SIZE = "10Gi";
 
-export const LONGHORN_RELEASE = fixOf((situation) => {
+export const FIXES = defineFixes({
+  longhornRelease: { rank: RANK.setting, alternatives: [[longhornRelease]] },
+  longhornFailover: { rank: RANK.setting, alternatives: [[longhornFailover]] },
+  longhornReplicas: { rank: RANK.setting, alternatives: eachOf(...[2, 3].map(longhornReplicas)) },
+  // A misplaced volume also explains why its pod stays Pending later, when other reasons are reported.
+  lateBinding: { rank: RANK.first, alternatives: [[lateBinding]] },
+  claim: { rank: RANK.setting, alternatives: [[claim]] },
+});
+
+function longhornRelease(situation: Situation): ReturnType<Proposal> {
   const change = longhornSetting(
     situation,
     "nodeDownPodDeletionPolicy",
@@ -37,17 +46,18 @@ export const LONGHORN_RELEASE = fixOf((situation) => {
   return (
     change && { ...change, manualSteps: [...secondReplicaSteps(situation), ...(change.manualSteps ?? [])] }
   );
-});
+}
 
-export const LONGHORN_FAILOVER = fixOf((situation) =>
-  withManualSteps(longhornSetting(situation, "rwxVolumeFastFailover", true, "The setting is experimental."), [
-    `Once Longhorn's ${LONGHORN_NAMES.rwxVolumeFastFailover} is on, stop all pods of each ReadWriteMany volume and start them again. A volume that stays attached keeps the old setting.`,
-  ]),
-);
+function longhornFailover(situation: Situation): ReturnType<Proposal> {
+  return withManualSteps(
+    longhornSetting(situation, "rwxVolumeFastFailover", true, "The setting is experimental."),
+    [
+      `Once Longhorn's ${LONGHORN_NAMES.rwxVolumeFastFailover} is on, stop all pods of each ReadWriteMany volume and start them again. A volume that stays attached keeps the old setting.`,
+    ],
+  );
+}
 
-export const LONGHORN_REPLICAS = fixOf(...[2, 3].map(longhornReplicas));
-
-export const LATE_BINDING = fixOf((situation) => {
+function lateBinding(situation: Situation): ReturnType<Proposal> {
   const source = writtenClass(situation, parseSubject(situation.subject).name);
   if (source === undefined) return undefined;
   const { files, subject } = situation;
@@ -57,9 +67,9 @@ export const LATE_BINDING = fixOf((situation) => {
     ...updateSteps(files, edits),
     `${AFTER} copy each volume of ${nameText(subject)} that is in the wrong zone to a new claim. A volume that exists stays in its zone.`,
   ]);
-});
+}
 
-export const CLAIM = fixOf(({ files, subject }) => {
+function claim({ files, subject }: Situation): ReturnType<Proposal> {
   const target = files.canEditManifests ? files.manifests().target(subject) : undefined;
   if (target === undefined) return undefined;
   const { workload, source, paths, manifests, name } = target;
@@ -101,7 +111,7 @@ export const CLAIM = fixOf(({ files, subject }) => {
     ],
     assumes: `each claim has ${storage} of the default StorageClass`,
   };
-});
+}
 
 function longhornReplicas(count: number): Proposal {
   return (situation) => {

@@ -4,12 +4,16 @@ import { isDeepEqual } from "../../base/units/plain-data.ts";
 import { calledWebhooks, NAMESPACE_NAME } from "../../kube/rules/pod-webhooks.ts";
 import { manifestKey } from "../manifests/edits.ts";
 import { itemsAt, setMembers } from "../workloads/remedy.ts";
-import { changeOf, fixOf } from "./fix.ts";
+import { changeOf, defineFixes, type Proposal, RANK, type Situation } from "./fix.ts";
 import { BEFORE } from "./manual-steps.ts";
 import { OWN_MANIFESTS } from "./workloads.ts";
 
+export const FIXES = defineFixes({
+  exemptWebhook: { rank: RANK.setting, alternatives: [[exemptWebhook]] },
+});
+
 /** Kubernetes' guide to dynamic admission control recommends this under "Avoiding deadlocks in self-hosted webhooks". */
-export const EXEMPT_WEBHOOK = fixOf(({ files, model, root }) => {
+function exemptWebhook({ files, model, root }: Situation): ReturnType<Proposal> {
   if (root?.kind !== "webhook") return undefined;
   if (!files.canEditManifests) return OWN_MANIFESTS;
   const { configuration, service } =
@@ -33,4 +37,4 @@ export const EXEMPT_WEBHOOK = fixOf(({ files, model, root }) => {
   );
   const step = `${BEFORE} move the workloads that the webhook ${root.webhook} must see out of the namespace ${service.namespace}, and keep them out.`;
   return change && { ...change, of: root.webhook, manualSteps: [step] };
-});
+}

@@ -28,7 +28,15 @@ import {
 } from "../workloads/placement.ts";
 import { ifChanged, itemsAt, type Remedy, setMembers } from "../workloads/remedy.ts";
 import { minimumOf, scaleTo, writtenAutoscaler } from "../workloads/scaling.ts";
-import { type Change, type Fix, fixOf, type Proposal, type WorkloadSituation } from "./fix.ts";
+import {
+  type Alternative,
+  type Change,
+  defineFixes,
+  type Proposal,
+  RANK,
+  type Situation,
+  type WorkloadSituation,
+} from "./fix.ts";
 import { relaxesIsolation } from "./isolation.ts";
 import { updateSteps } from "./manual-steps.ts";
 
@@ -87,10 +95,8 @@ const COSTS = new Map<Remedy, string>([
 ]);
 
 /** Each candidate of `seatrial check` is an alternative. */
-export function ofManifests(...candidates: readonly RemedyCombination[]): Fix {
-  return {
-    alternatives: candidates.map(([first, ...others]) => [ofWorkload(first), ...others.map(ofWorkload)]),
-  };
+export function ofManifests(...candidates: readonly RemedyCombination[]): Alternative[] {
+  return candidates.map(([first, ...others]) => [ofWorkload(first), ...others.map(ofWorkload)]);
 }
 
 export function ofWorkload(remedy: Remedy): (situation: WorkloadSituation) => ReturnType<Proposal> {
@@ -184,7 +190,12 @@ export function maximumOf({
   return target && autoscalerOf(target)?.spec.maxReplicas;
 }
 
-export const LOCAL_TRAFFIC = fixOf(({ files, subject }) => {
+export const FIXES = defineFixes({
+  localTraffic: { rank: RANK.setting, alternatives: [[localTraffic]] },
+  clusterTraffic: { rank: RANK.setting, alternatives: [[clusterTraffic]] },
+});
+
+function localTraffic({ files, subject }: Situation): ReturnType<Proposal> {
   if (!files.canEditManifests) return OWN_MANIFESTS;
   const { namespace = "", name } = parseSubject(subject);
   const source = files.manifests().written.get(manifestKey("", "Service", namespace, name));
@@ -197,9 +208,9 @@ export const LOCAL_TRAFFIC = fixOf(({ files, subject }) => {
       "The pods of each zone must then carry all its requests, also at peaks that the scenario does not have.",
     ],
   };
-});
+}
 
-export const CLUSTER_TRAFFIC = fixOf(({ files, subject }) => {
+function clusterTraffic({ files, subject }: Situation): ReturnType<Proposal> {
   if (!files.canEditManifests) return OWN_MANIFESTS;
   const { namespace = "", name } = parseSubject(subject);
   const source = files.manifests().written.get(manifestKey("", "Service", namespace, name));
@@ -217,4 +228,4 @@ export const CLUSTER_TRAFFIC = fixOf(({ files, subject }) => {
     }),
     caveats: ["Requests can take one more hop, and the pods may no longer see the clients' addresses."],
   };
-});
+}

@@ -2,7 +2,6 @@
 
 import { faultText } from "../../kube/api/pod-faults.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
-import type { FixName } from "../list/remedy.ts";
 import { changesPods } from "../manifests/edits.ts";
 import { questionAboutRestart } from "../manifests/replication.ts";
 import type { FixTarget } from "../manifests/targets.ts";
@@ -76,7 +75,7 @@ const UNBLOCK: readonly RemedyCombination[] = [[honorTaints], [dropMinDomains], 
 
 /**
  * The fixes of the list that need only a workload's manifest. The rules of `seatrial check` name them, and `--try-fixes` and
- * the plans make the same edits (fixes/table.ts). Those two know the failure, and so choose the domains of a spread by it.
+ * the plans make the same edits (fixes/workload-manifests.ts). Those two know the failure, and so choose the domains of a spread by it.
  */
 const WORKLOAD_FIXES = {
   replicas: REPLICAS,
@@ -97,10 +96,10 @@ const WORKLOAD_FIXES = {
   readinessProbe: [[readinessProbe]],
   tolerations: [[shorterTolerations]],
   sharedDomain: [[relaxAntiAffinity]],
-} satisfies Partial<Record<FixName, readonly RemedyCombination[]>>;
+} satisfies Record<string, readonly RemedyCombination[]>;
 
 /** Returns the alternatives of these fixes, in their order. */
-export function candidatesOf(...fixes: readonly (keyof typeof WORKLOAD_FIXES)[]): RemedyCombination[] {
+export function candidatesOf(...fixes: (keyof typeof WORKLOAD_FIXES)[]): RemedyCombination[] {
   return fixes.flatMap((name): readonly RemedyCombination[] => WORKLOAD_FIXES[name]);
 }
 

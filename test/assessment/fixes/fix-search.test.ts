@@ -38,6 +38,9 @@ function countIn(files: EditedFiles): Count {
   return (change) => Number(files.field(["kubelet", change]) ?? 0);
 }
 
+/** A copy from before the tests replace the fixes. */
+const REAL_FIXES = { ...FIXES };
+
 /** Nodes are an amount, of which it asks for three at a time. */
 function fakeFix(name: FixName): Fix {
   const proposal: Proposal = ({ files, subject }) => {
@@ -56,7 +59,11 @@ function fakeFix(name: FixName): Fix {
       ...(subject === "sqlite" && name === "members" && { isWorkByHand: true }),
     };
   };
-  return { alternatives: [[proposal]], ...(name === "nodes" && { units: () => ["pool", "pool", "pool"] }) };
+  return {
+    rank: REAL_FIXES[name].rank,
+    alternatives: [[proposal]],
+    ...(name === "nodes" && { units: () => ["pool", "pool", "pool"] }),
+  };
 }
 
 /** Each flaw has a failure of its own, with the same name. */

@@ -3,12 +3,16 @@ import { isDeepEqual } from "../../../base/units/plain-data.ts";
 import { listText } from "../../../base/words.ts";
 import { compile } from "../../../scenario/compile/compile.ts";
 import { itemsAt } from "../../workloads/remedy.ts";
-import { fixOf } from "../fix.ts";
+import { defineFixes, type Proposal, RANK, type Situation } from "../fix.ts";
 
 /** An object of these kinds is valid without any content. */
 const CORE_KINDS = ["ConfigMap", "Secret", "ServiceAccount"];
 
-export const MISSING_OBJECTS = fixOf(({ files, subject }) => {
+export const FIXES = defineFixes({
+  missingObjects: { rank: RANK.setting, alternatives: [[missingObjects]] },
+});
+
+function missingObjects({ files, subject }: Situation): ReturnType<Proposal> {
   // The simulated model is that of the doubt's witness, which has settled it.
   const { parsed, from } = files.edited();
   const doubt = compile(parsed, from).compiled?.model.inputDoubts?.find(
@@ -39,4 +43,4 @@ export const MISSING_OBJECTS = fixOf(({ files, subject }) => {
     ],
     isWorkByHand: true,
   };
-});
+}

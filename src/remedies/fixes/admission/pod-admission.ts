@@ -8,15 +8,18 @@ import type { Mapping } from "../../../kube/read/operators/manifest.ts";
 import type { YamlPath } from "../../../kube/read/yaml-document.ts";
 import { questionFor } from "../../safety.ts";
 import { itemsAt } from "../../workloads/remedy.ts";
-import { fixOf, type Proposal, type Situation } from "../fix.ts";
+import { defineFixes, eachOf, type Proposal, RANK, type Situation } from "../fix.ts";
 import { updateSteps } from "../manual-steps.ts";
 import { editableObject } from "./cluster-objects.ts";
 
 const ENFORCE = "pod-security.kubernetes.io/enforce";
 
-export const POD_SECURITY = fixOf(restrictedContext, lowerLevel);
+export const FIXES = defineFixes({
+  podSecurity: { rank: RANK.setting, alternatives: eachOf(restrictedContext, lowerLevel) },
+  noBarePriority: { rank: RANK.setting, alternatives: [[noBarePriority]] },
+});
 
-export const NO_BARE_PRIORITY = fixOf((situation) => {
+function noBarePriority(situation: Situation): ReturnType<Proposal> {
   const { files, subject } = situation;
   const workload = editableObject(situation, subject);
   if (workload === undefined || "obstacle" in workload) return workload;
@@ -28,7 +31,7 @@ export const NO_BARE_PRIORITY = fixOf((situation) => {
     caveats: ["The pods then have the priority of their PriorityClass, or else the default one."],
     manualSteps: updateSteps(files, edits),
   };
-});
+}
 
 /** It applies only if the pods need nothing else that the level forbids, such as a hostPath. */
 function restrictedContext(situation: Situation): ReturnType<Proposal> {

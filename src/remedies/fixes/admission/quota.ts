@@ -7,11 +7,13 @@ import { clustersOf } from "../../../cluster/model/clusters.ts";
 import type { KubernetesObject } from "../../../kube/api/objects.ts";
 import { podUsage } from "../../../kube/rules/quotas.ts";
 import { isWorkload, scaleTargetOf, subjectOf, workloadSize } from "../../../kube/rules/workload-kinds.ts";
-import { fixOf, type Proposal } from "../fix.ts";
+import { defineFixes, eachOf, type Proposal, RANK } from "../fix.ts";
 import { editableObject } from "./cluster-objects.ts";
 
-/** A rollout adds a quarter of the pods by default. Pods on a lost node count for a while, beside their replacements. */
-export const HIGHER_QUOTA = fixOf(quotaFor(1.25), quotaFor(2));
+export const FIXES = defineFixes({
+  /** A rollout adds a quarter of the pods by default. Pods on a lost node count for a while, beside their replacements. */
+  higherQuota: { rank: RANK.setting, alternatives: eachOf(quotaFor(1.25), quotaFor(2)) },
+});
 
 /** `podsFactor` is the number of pods to allow for each replica. */
 function quotaFor(podsFactor: number): Proposal {

@@ -4,17 +4,21 @@ import { manifestKey } from "../../manifests/edits.ts";
 import { questionFor } from "../../safety.ts";
 import { candidatesOf } from "../../workloads/candidates.ts";
 import { itemsAt, setMembers } from "../../workloads/remedy.ts";
-import { type Fix, fixOf, type Proposal, type Situation } from "../fix.ts";
+import { defineFixes, type Proposal, RANK, type Situation } from "../fix.ts";
 import { OWN_MANIFESTS, ofManifests } from "../workloads.ts";
 
-export const WEBHOOK_REPLICAS: Fix = {
-  alternatives: ofManifests(...candidatesOf("replicas", "spread")).alternatives.map(([first, ...others]) => [
-    ofBackend(first),
-    ...others.map(ofBackend),
-  ]),
-};
+export const FIXES = defineFixes({
+  webhookReplicas: {
+    rank: RANK.setting,
+    alternatives: ofManifests(...candidatesOf("replicas", "spread")).map(([first, ...others]) => [
+      ofBackend(first),
+      ...others.map(ofBackend),
+    ]),
+  },
+  ignoreWebhook: { rank: RANK.costly, alternatives: [[ignoreWebhook]] },
+});
 
-export const IGNORE_WEBHOOK = fixOf((situation) => {
+function ignoreWebhook(situation: Situation): ReturnType<Proposal> {
   const { files } = situation;
   const found = webhookIn(situation);
   if (found === undefined) return undefined;
@@ -37,7 +41,7 @@ export const IGNORE_WEBHOOK = fixOf((situation) => {
     caveats: [`While the webhook is down, pods are admitted ${omission}.`],
     questions: [questionFor(`May pods start ${omission}?`, "Its failurePolicy forbids that.", true)],
   };
-});
+}
 
 function webhookIn({ model, root }: Situation) {
   return calledWebhooks(model.objects).find(

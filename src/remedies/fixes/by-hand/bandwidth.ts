@@ -1,9 +1,11 @@
 /** Widens the links of a copy that keeps falling behind. That is work by hand, because someone must order them. */
 import { isMapping, valueAt } from "../../../base/units/plain-data.ts";
 import type { YamlPath } from "../../../kube/read/yaml-document.ts";
-import { fixOf, type Proposal } from "../fix.ts";
+import { defineFixes, eachOf, type Proposal, RANK } from "../fix.ts";
 
-export const MORE_BANDWIDTH = fixOf(...[2, 10].map(moreBandwidth));
+export const FIXES = defineFixes({
+  moreBandwidth: { rank: RANK.setting, alternatives: eachOf(...[2, 10].map(moreBandwidth)) },
+});
 
 /** The copy can pass several links, so each limit in the topology grows. */
 function moreBandwidth(factor: number): Proposal {

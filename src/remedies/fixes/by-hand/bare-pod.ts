@@ -4,11 +4,15 @@ import { mappingAt } from "../../../base/units/plain-data.ts";
 import { nameText } from "../../../base/words.ts";
 import { manifestKey } from "../../manifests/edits.ts";
 import { setMembers } from "../../workloads/remedy.ts";
-import { fixOf } from "../fix.ts";
+import { defineFixes, type Proposal, RANK, type Situation } from "../fix.ts";
 import { withKind } from "./other-kind.ts";
 
+export const FIXES = defineFixes({
+  ownedPod: { rank: RANK.setting, alternatives: [[ownedPod]] },
+});
+
 /** It keeps one replica. Whether it may run twice is then decided as for any other Deployment. */
-export const OWNED_POD = fixOf(({ files, subject }) => {
+function ownedPod({ files, subject }: Situation): ReturnType<Proposal> {
   const { kind, namespace = "", name } = parseSubject(subject);
   if (kind !== "pod" || !files.canEditManifests) return undefined;
   const source = files.manifests().written.get(manifestKey("", "Pod", namespace, name));
@@ -29,4 +33,4 @@ export const OWNED_POD = fixOf(({ files, subject }) => {
     caveats: ["Its pods then have generated names."],
     manualSteps: [`Create a Deployment with the labels and the spec of ${of}, and delete the Pod.`],
   };
-});
+}

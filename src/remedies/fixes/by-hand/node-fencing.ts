@@ -9,7 +9,7 @@ import { formatDuration, MINUTE, SECOND } from "../../../base/units/time.ts";
 import { durationUs } from "../../../scenario/scalars.ts";
 import { hasClaimTemplate, whyVolumeIsExclusive } from "../../manifests/replication.ts";
 import { itemsAt } from "../../workloads/remedy.ts";
-import { fixOf } from "../fix.ts";
+import { defineFixes, type Proposal, RANK, type Situation } from "../fix.ts";
 
 const ACTOR = "fence-lost-nodes";
 /** The pods are deleted and their volumes detached by then, and the taint must not keep pods off the repaired node. */
@@ -21,7 +21,11 @@ const USUAL = { waitUs: MINUTE, powerOffUs: MINUTE };
 const FAST = { waitUs: 10 * SECOND, powerOffUs: 20 * SECOND };
 const USUAL_RTO_MIN = 5 * MINUTE;
 
-export const OUT_OF_SERVICE = fixOf(({ files, model, subject, cause }) => {
+export const FIXES = defineFixes({
+  outOfService: { rank: RANK.setting, alternatives: [[outOfService]] },
+});
+
+function outOfService({ files, model, subject, cause }: Situation): ReturnType<Proposal> {
   const target = files.manifests().target(subject);
   const hasVolume = target && (hasClaimTemplate(target) || whyVolumeIsExclusive(target) !== undefined);
   // A pod without a volume has milder remedies, such as shorter tolerations.
@@ -57,4 +61,4 @@ export const OUT_OF_SERVICE = fixOf(({ files, model, subject, cause }) => {
       "Install an operator that powers nodes off through their provider or their management controller, and then sets the taint node.kubernetes.io/out-of-service. On a node that still runs, the taint can corrupt its volumes.",
     ],
   };
-});
+}

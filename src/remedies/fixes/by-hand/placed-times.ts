@@ -8,7 +8,7 @@ import { mean } from "../../../engine/variates.ts";
 import type { YamlPath } from "../../../kube/read/yaml-document.ts";
 import { durationUs } from "../../../scenario/scalars.ts";
 import { itemOf } from "../data.ts";
-import { type Change, fixOf, type Proposal, type Situation } from "../fix.ts";
+import { type Change, defineFixes, eachOf, type Proposal, RANK, type Situation } from "../fix.ts";
 import { ofEntry, type PlacedEntry } from "../placed-stores.ts";
 
 /** The times that the model assumes for a storage array, and for the replicated disks of the cloud providers. */
@@ -17,9 +17,13 @@ const FAILOVERS = ["30s", "10s"];
 const GAIN_FACTOR_MIN = 1.1;
 const LAGS = ["10s", "1s"];
 
-export const PLACED_FAILOVER = fixOf(ofEntry(fasterProduct), ...FAILOVERS.map(shorterFailover));
-
-export const SHORTER_LAG = fixOf(...LAGS.map(shorterLag));
+export const FIXES = defineFixes({
+  placedFailover: {
+    rank: RANK.setting,
+    alternatives: eachOf(ofEntry(fasterProduct), ...FAILOVERS.map(shorterFailover)),
+  },
+  shorterLag: { rank: RANK.setting, alternatives: eachOf(...LAGS.map(shorterLag)) },
+});
 
 /** The only provider among the presets that has a faster product for the same engines. */
 function fasterProduct(

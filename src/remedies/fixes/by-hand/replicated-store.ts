@@ -31,7 +31,7 @@ import {
 import { type FixTarget, servicesOf } from "../../manifests/targets.ts";
 import { itemsAt, selectorOf, setMembers } from "../../workloads/remedy.ts";
 import { withConstraint } from "../../workloads/spread-constraints.ts";
-import { type Change, type Fix, failuresBehind, type Proposal, type Situation } from "../fix.ts";
+import { type Change, defineFixes, failuresBehind, type Proposal, RANK, type Situation } from "../fix.ts";
 import { takeoversForRestores } from "../runbooks/takeovers.ts";
 import { domainCount } from "../spread.ts";
 import { ruleOf, storeIn } from "../store.ts";
@@ -105,12 +105,15 @@ const PRODUCTS: readonly Product[] = [
   },
 ];
 
-export const REPLICATED_STORE: Fix = {
-  alternatives: [
-    [asReplicatedProduct, takeoversForRestores],
-    [withMoreMembers, takeoversForRestores],
-  ],
-};
+export const FIXES = defineFixes({
+  replicatedStore: {
+    rank: RANK.setting,
+    alternatives: [
+      [asReplicatedProduct, takeoversForRestores],
+      [withMoreMembers, takeoversForRestores],
+    ],
+  },
+});
 
 function asReplicatedProduct(situation: Situation): ReturnType<Proposal> {
   const { files, model, subject } = situation;

@@ -16,7 +16,7 @@ import { dataStoreOf } from "../../../scenario/applications/data-stores.ts";
 import { type Edit, keyOfManifest } from "../../manifests/edits.ts";
 import { signOfLocalData } from "../../manifests/replication.ts";
 import { itemsAt, setMembers } from "../../workloads/remedy.ts";
-import { failuresBehind, fixOf, type Proposal, type Situation } from "../fix.ts";
+import { defineFixes, eachOf, failuresBehind, type Proposal, RANK, type Situation } from "../fix.ts";
 import {
   claimOf,
   dataVolumesIn,
@@ -46,10 +46,16 @@ const FILES: StorageKind = {
 /** The default failover time of storage for which the scenario states none (scenario/storage/products.ts). */
 const FAILOVER = "30s";
 
-export const SPANNING_STORAGE = fixOf(spanningStorage(FILES), spanningStorage(DISKS));
+export const FIXES = defineFixes({
+  spanningStorage: {
+    rank: RANK.setting,
+    alternatives: eachOf(spanningStorage(FILES), spanningStorage(DISKS)),
+  },
+  moreStorageZones: { rank: RANK.setting, alternatives: [[moreStorageZones]] },
+});
 
 /** For a class whose product keeps each volume in fewer zones than the cluster has. */
-export const MORE_STORAGE_ZONES = fixOf((situation) => {
+function moreStorageZones(situation: Situation): ReturnType<Proposal> {
   const { files, model, subject } = situation;
   const { name } = parseSubject(subject);
   const centres = centresFor(situation);
@@ -71,7 +77,7 @@ export const MORE_STORAGE_ZONES = fixOf((situation) => {
     assumes: "the product allows that",
     caveats: ["Volumes take more disk space, and writes wait for more zones."],
   };
-});
+}
 
 function spanningStorage(kind: StorageKind): Proposal {
   return (situation) => {

@@ -1,6 +1,6 @@
 /** Gives pods more IP addresses. The ranges belong to the network and to the flags of the cluster, so no patch has them. */
 import { isMapping } from "../../../base/units/plain-data.ts";
-import { fixOf } from "../fix.ts";
+import { defineFixes, type Proposal, RANK, type Situation } from "../fix.ts";
 
 const ADDRESSES = ["network", "addresses"];
 /** The new ranges lie in 100.64.0.0/10 (RFC 6598), which Amazon EKS and GKE recommend for pods. */
@@ -10,7 +10,11 @@ const PODS_RANGE = "100.64.0.0/10";
 /** The default of kube-controller-manager. It leaves a node twice as many addresses as its default of 110 pods. */
 const NODE_MASK = 24;
 
-export const MORE_ADDRESSES = fixOf(({ files }) => {
+export const FIXES = defineFixes({
+  podAddresses: { rank: RANK.setting, alternatives: [[podAddresses]] },
+});
+
+function podAddresses({ files }: Situation): ReturnType<Proposal> {
   const addresses = files.field(ADDRESSES);
   if (!isMapping(addresses) || files.original.field(ADDRESSES) === undefined) return undefined;
   if (textsIn(files.original.field(ADDRESSES)).some((text) => SHARED_SPACE.test(text)))
@@ -34,7 +38,7 @@ export const MORE_ADDRESSES = fixOf(({ files }) => {
     nodeMask: mask,
   });
   return { ...change, summary: `the range ${PODS_RANGE}, with a /${mask} for each node`, edits, caveats };
-});
+}
 
 function textsIn(data: unknown): string[] {
   if (typeof data === "string") return [data];

@@ -2,13 +2,13 @@
 import { LABEL_HOSTNAME } from "../../../topology/topology.ts";
 import { holdsData } from "../../manifests/replication.ts";
 import { itemsAt, selectorOf, setMembers } from "../../workloads/remedy.ts";
-import { fixOf } from "../fix.ts";
+import { defineFixes, eachOf, RANK } from "../fix.ts";
 import { ofWorkload } from "../workloads.ts";
 
 const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
 
 /** Pods on one node can share a ReadWriteOnce volume. */
-export const SAME_NODE = fixOf(
+const SAME_NODE = eachOf(
   ofWorkload((target) => {
     const { source, paths, workload } = target;
     if (source === undefined || paths.pod === undefined || workload.kind !== "Deployment") return undefined;
@@ -27,3 +27,7 @@ export const SAME_NODE = fixOf(
     };
   }),
 );
+
+export const FIXES = defineFixes({
+  sameNode: { rank: RANK.costly, alternatives: SAME_NODE },
+});

@@ -1,23 +1,28 @@
 /** Changes to how nodes get their images. They are made in the registry, on the nodes or in the releases, so no patch has them. */
 import { countText, listText, nameText } from "../../../base/words.ts";
 import { isLatest, pullsAlways } from "../../../kube/api/containers.ts";
-import { fixOf, type Proposal } from "../fix.ts";
+import { defineFixes, eachOf, type Proposal, RANK, type Situation } from "../fix.ts";
 import { sparedCentres } from "../store.ts";
-import { ofWorkload, pullIfNotPresent } from "../workloads.ts";
+import { ofManifests, ofWorkload, pullIfNotPresent } from "../workloads.ts";
 
 const PARALLEL_PULLS = [3, 10] as const;
 
 /** It has a digest, or a tag with all three numbers of a version. A shorter one, such as `1.27`, usually moves. */
 const VERSIONED_IMAGE = /@|:v?\d+\.\d+\.\d+[^/]*$/;
 
-/** How much the pulls gain depends on `kubelet.pullsAtFullSpeed`, which is a fact about the nodes, and stays as it is. */
-export const PARALLEL_IMAGE_PULLS = fixOf(...PARALLEL_PULLS.map(parallelPulls));
+export const FIXES = defineFixes({
+  /** How much the pulls gain depends on `kubelet.pullsAtFullSpeed`, which is a fact about the nodes, and stays as it is. */
+  parallelPulls: { rank: RANK.setting, alternatives: eachOf(...PARALLEL_PULLS.map(parallelPulls)) },
+  registryMirror: { rank: RANK.setting, alternatives: [[registryMirror]] },
+  prePull: { rank: RANK.costly, alternatives: [[prePull]] },
+  pullPolicy: { rank: RANK.setting, alternatives: [...ofManifests([pullIfNotPresent]), [pinnedImages]] },
+});
 
 /**
  * Only people know which release `latest` stands for. The edits describe a pinned image by its pull policy. Another image that is
  * always pulled must be pinned too, because a tag such as `main` moves as well.
  */
-export const pinnedImages: Proposal = (situation) => {
+function pinnedImages(situation: Situation): ReturnType<Proposal> {
   const { initContainers = [], containers = [] } =
     situation.files.manifests().target(situation.subject)?.workload.template.spec ?? {};
   const pulling = [...initContainers, ...containers].filter(pullsAlways);
@@ -38,10 +43,10 @@ export const pinnedImages: Proposal = (situation) => {
       `Pin the image of ${names}, and set imagePullPolicy: IfNotPresent in every container of ${nameText(situation.subject)}. A running workload keeps Always when its tag changes.`,
     ],
   };
-};
+}
 
 /** The mirror goes to a centre with nodes that the failure spares, and to another site if there is one. */
-export const REGISTRY_MIRROR = fixOf((situation) => {
+function registryMirror(situation: Situation): ReturnType<Proposal> {
   const { files, model } = situation;
   const { centres, nodes } = model.topology;
   const stated = [files.field(["kubelet", "registry"]) ?? []].flat();
@@ -60,10 +65,10 @@ export const REGISTRY_MIRROR = fixOf((situation) => {
     assumes: "the mirror has every image, and nodes fall back to it at once",
     caveats: ["The price leaves out the mirror. It must not need the cluster in order to start."],
   };
-});
+}
 
-export const PRE_PULLED_IMAGES = fixOf(({ files, model }) =>
-  model.kubelet.imagePulls === undefined
+function prePull({ files, model }: Situation): ReturnType<Proposal> {
+  return model.kubelet.imagePulls === undefined
     ? undefined
     : {
         of: "the nodes",
@@ -72,8 +77,8 @@ export const PRE_PULLED_IMAGES = fixOf(({ files, model }) =>
         isWorkByHand: true,
         assumes: "a DaemonSet keeps the images of each release on every node",
         caveats: ["The images need disk space on every node, and a new node must still pull them."],
-      },
-);
+      };
+}
 
 function parallelPulls(count: number): Proposal {
   return ({ files, model }) => {

@@ -1,4 +1,5 @@
 /** Changes to when the pods of a workload start and stop. */
+
 import { durationText } from "../../../base/units/duration-text.ts";
 import { SECOND } from "../../../base/units/time.ts";
 import { nameText } from "../../../base/words.ts";
@@ -6,18 +7,23 @@ import { mean } from "../../../engine/variates.ts";
 import { preStopSeconds } from "../../../kube/api/pods.ts";
 import { ifChanged, itemsAt, setMembers } from "../../workloads/remedy.ts";
 import { minimumOf, scaleTo } from "../../workloads/scaling.ts";
-import { fixOf, type Proposal } from "../fix.ts";
+import { defineFixes, eachOf, type Proposal, RANK, type Situation } from "../fix.ts";
+import { ofBackend } from "../requests/services.ts";
 import { ofWorkload } from "../workloads.ts";
 
 const GRACE_SECONDS = [60, 120, 300, 600] as const;
 const MIN_READY_SECONDS = [15, 60, 180] as const;
 
-export const LONGER_TERMINATION = fixOf(...GRACE_SECONDS.map(longerTermination));
-
-export const MIN_READY = fixOf(...MIN_READY_SECONDS.map(minReady));
+export const FIXES = defineFixes({
+  longerTermination: { rank: RANK.setting, alternatives: eachOf(...GRACE_SECONDS.map(longerTermination)) },
+  minReady: { rank: RANK.setting, alternatives: ofBackend(eachOf(...MIN_READY_SECONDS.map(minReady))) },
+  gracefulStop: { rank: RANK.setting, alternatives: [[gracefulStop]] },
+  firstReplica: { rank: RANK.setting, alternatives: [[firstReplica]] },
+  distinctPorts: { rank: RANK.setting, alternatives: [[distinctPorts]] },
+});
 
 /** The application finishes its requests during the grace period that its preStop hook leaves, minus one second. */
-export const GRACEFUL_STOP = fixOf(({ files, model: { kubelet }, subject }) => {
+function gracefulStop({ files, model: { kubelet }, subject }: Situation): ReturnType<Proposal> {
   const spec = files.manifests().target(subject)?.workload.template.spec;
   if (spec === undefined) return undefined;
   const hookSeconds = Math.max(...spec.containers.map(({ preStop }) => preStopSeconds(preStop)));
@@ -36,9 +42,9 @@ export const GRACEFUL_STOP = fixOf(({ files, model: { kubelet }, subject }) => {
     assumes: `it exits ${durationText(seconds * SECOND)} after SIGTERM`,
     caveats: ["Pods take longer to stop, so rollouts and drains do too."],
   };
-});
+}
 
-export const FIRST_REPLICA = fixOf((situation) => {
+function firstReplica(situation: Situation): ReturnType<Proposal> {
   const change = ofWorkload((target) => (minimumOf(target) === 0 ? scaleTo(target, 1) : undefined))(
     situation,
   );
@@ -48,10 +54,10 @@ export const FIRST_REPLICA = fixOf((situation) => {
     detail: "Its manifest asks for no pod.",
   };
   return { ...change, caveats: [...change.caveats, "The pod needs capacity."], questions: [question] };
-});
+}
 
 /** The application must listen on the other port too, which no patch can make it do. */
-export const DISTINCT_PORTS = fixOf((situation) => {
+function distinctPorts(situation: Situation): ReturnType<Proposal> {
   const change = ofWorkload(({ source, paths: { pod }, workload }) => {
     if (source === undefined || pod === undefined) return undefined;
     const { containers, initContainers } = workload.template.spec;
@@ -88,7 +94,7 @@ export const DISTINCT_PORTS = fixOf((situation) => {
     });
   })(situation);
   return change && "edits" in change ? { ...change, isWorkByHand: true } : change;
-});
+}
 
 function longerTermination(seconds: number): Proposal {
   return (situation) => {

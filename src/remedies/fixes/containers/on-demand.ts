@@ -4,14 +4,18 @@ import { isDeepEqual, valueAt } from "../../../base/units/plain-data.ts";
 import { PROVIDERS } from "../../../kube/providers/table.ts";
 import type { Mapping } from "../../../kube/read/operators/manifest.ts";
 import { itemsAt, setMembers } from "../../workloads/remedy.ts";
-import { fixOf } from "../fix.ts";
+import { defineFixes, type Proposal, RANK, type Situation } from "../fix.ts";
 import { ofWorkload } from "../workloads.ts";
 
 const SPOT_LABELS = Object.values(PROVIDERS).flatMap(({ spot }) => Object.entries(spot?.labels ?? {}));
 const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
 
+export const FIXES = defineFixes({
+  onDemand: { rank: RANK.costly, alternatives: [[onDemand]] },
+});
+
 /** The rule is `NotIn`, because an on-demand node lacks the label at some providers. A node must match one of the terms. */
-export const ON_DEMAND_NODES = fixOf((situation) => {
+function onDemand(situation: Situation): ReturnType<Proposal> {
   const { nodes } = situation.model.topology;
   const label = SPOT_LABELS.find(([key, value]) => nodes.some(({ labels }) => labels[key] === value));
   if (label === undefined)
@@ -56,4 +60,4 @@ export const ON_DEMAND_NODES = fixOf((situation) => {
           : undefined,
     };
   })(situation);
-});
+}

@@ -7,7 +7,7 @@ import type { Mapping } from "../../../kube/read/operators/manifest.ts";
 import type { Edit } from "../../manifests/edits.ts";
 import type { FixTarget } from "../../manifests/targets.ts";
 import { ifChanged, setMembers } from "../../workloads/remedy.ts";
-import { type Fix, fixOf, type Proposal } from "../fix.ts";
+import { defineFixes, eachOf, type Proposal, RANK } from "../fix.ts";
 import { probeMakesCall } from "../requests/clients.ts";
 import { ofWorkload } from "../workloads.ts";
 
@@ -17,11 +17,7 @@ const STARTUP_PERIOD_SECONDS = 10;
 const HANDLERS = ["httpGet", "tcpSocket", "grpc", "exec"];
 const PATIENT = { timeoutSeconds: 5, failureThreshold: 6 } as const;
 
-export const STARTUP_PROBE = fixOf(...START_SECONDS.map(startupProbe));
-
-export const PATIENT_READINESS = fixOf(patientProbe("readinessProbe", "gets requests"));
-
-export const PATIENT_LIVENESS: Fix = fixOf(patientProbe("livenessProbe", "is not restarted"), (situation) =>
+const PATIENT_LIVENESS = eachOf(patientProbe("livenessProbe", "is not restarted"), (situation) =>
   // The scenario names that probe in a call.
   probeMakesCall(situation.files, situation.subject, "liveness")
     ? undefined
@@ -35,6 +31,12 @@ export const PATIENT_LIVENESS: Fix = fixOf(patientProbe("livenessProbe", "is not
         }),
       )(situation),
 );
+
+export const FIXES = defineFixes({
+  startupProbe: { rank: RANK.setting, alternatives: eachOf(...START_SECONDS.map(startupProbe)) },
+  patientReadiness: { rank: RANK.setting, alternatives: [[patientProbe("readinessProbe", "gets requests")]] },
+  patientLiveness: { rank: RANK.setting, alternatives: PATIENT_LIVENESS },
+});
 
 function startupProbe(seconds: number): Proposal {
   return (situation) => {

@@ -2,7 +2,7 @@
 import { API_SERVER_DEFAULTS, ETCD_DEFAULTS } from "../../../scenario/defaults.ts";
 import { durationUs, quantityOf } from "../../../scenario/scalars.ts";
 import { ETCD_QUOTA_DEFAULT } from "../../../scenario/schema/etcd-database.ts";
-import { type Fix, fixOf, type Proposal } from "../fix.ts";
+import { defineFixes, eachOf, type Proposal, RANK, type Situation } from "../fix.ts";
 import { scenarioOnlyStep } from "../manual-steps.ts";
 import { clusterIn } from "../quorum/third-place.ts";
 
@@ -22,7 +22,7 @@ interface Flag {
   readonly cost: string;
 }
 
-export const LARGER_ETCD_QUOTA = fixOf(
+const LARGER_ETCD_QUOTA = eachOf(
   ofFlag({
     component: "etcd",
     field: "quota",
@@ -33,7 +33,7 @@ export const LARGER_ETCD_QUOTA = fixOf(
   }),
 );
 
-export const ETCD_COMPACTION = fixOf(
+const ETCD_COMPACTION = eachOf(
   ofFlag({
     component: "etcd",
     field: "compactionInterval",
@@ -47,7 +47,7 @@ export const ETCD_COMPACTION = fixOf(
   }),
 );
 
-export const LONGER_ELECTION_TIMEOUT = fixOf(
+const LONGER_ELECTION_TIMEOUT = eachOf(
   ofFlag({
     component: "etcd",
     field: "electionTimeout",
@@ -58,17 +58,24 @@ export const LONGER_ELECTION_TIMEOUT = fixOf(
   }),
 );
 
-export const HIGHER_IN_FLIGHT_LIMITS: Fix = {
-  alternatives: [
-    [
-      inFlightLimit("maxMutatingRequestsInflight", "--max-mutating-requests-inflight"),
-      inFlightLimit("maxRequestsInflight", "--max-requests-inflight"),
+export const FIXES = defineFixes({
+  etcdQuota: { rank: RANK.setting, alternatives: LARGER_ETCD_QUOTA },
+  etcdCompaction: { rank: RANK.setting, alternatives: ETCD_COMPACTION },
+  electionTimeout: { rank: RANK.setting, alternatives: LONGER_ELECTION_TIMEOUT },
+  inFlightLimits: {
+    rank: RANK.setting,
+    alternatives: [
+      [
+        inFlightLimit("maxMutatingRequestsInflight", "--max-mutating-requests-inflight"),
+        inFlightLimit("maxRequestsInflight", "--max-requests-inflight"),
+      ],
     ],
-  ],
-};
+  },
+  moreInstances: { rank: RANK.setting, alternatives: [[moreInstances]] },
+});
 
 /** Runs the controller manager and the scheduler beside every API server, which is the default. */
-export const MORE_INSTANCES = fixOf((situation) => {
+function moreInstances(situation: Situation): ReturnType<Proposal> {
   const { files } = situation;
   const path = files.controlPlaneOf(clusterIn(situation).model.cluster ?? 0);
   return {
@@ -83,7 +90,7 @@ export const MORE_INSTANCES = fixOf((situation) => {
       ),
     ],
   };
-});
+}
 
 function inFlightLimit(field: "maxRequestsInflight" | "maxMutatingRequestsInflight", flag: string): Proposal {
   const byDefault = API_SERVER_DEFAULTS[field];

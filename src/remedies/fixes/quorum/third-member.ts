@@ -7,7 +7,7 @@ import { Placements } from "../../../cluster/results/placement.ts";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../../topology/topology.ts";
 import { votersOf } from "../../manifests/replication.ts";
 import { oddMembers } from "../../workloads/replicas.ts";
-import type { Change, Fix, Proposal, Situation } from "../fix.ts";
+import { type Change, defineFixes, type Proposal, RANK, type Situation } from "../fix.ts";
 import { STRICTEST_SPREAD } from "../spread.ts";
 import { ofWorkload } from "../workloads.ts";
 import { clusterIn, type FurtherPlaces, furtherPlaces, nodesLike } from "./third-place.ts";
@@ -16,9 +16,15 @@ const evenMembersToOdd = ofWorkload((target, cluster) =>
   (votersOf(target) ?? 1) % 2 === 0 ? oddMembers(target, cluster) : undefined,
 );
 
-export const THIRD_PLACE: Fix = { alternatives: [[nodeForMember, evenMembersToOdd, STRICTEST_SPREAD]] };
-
-export const THIRD_PLACE_FOR_ETCD: Fix = { alternatives: [[etcdMember]] };
+export const FIXES = defineFixes({
+  thirdPlace: {
+    rank: RANK.costly,
+    alternatives: [[nodeForMember, evenMembersToOdd, STRICTEST_SPREAD]],
+    limit:
+      "Seatrial adds a place only for the loss of a whole centre or site, and for pods that are not pinned",
+  },
+  thirdPlaceForEtcd: { rank: RANK.costly, alternatives: [[etcdMember]] },
+});
 
 function nodeForMember(situation: Situation): ReturnType<Proposal> {
   const { files, subject } = situation;

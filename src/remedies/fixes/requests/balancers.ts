@@ -13,7 +13,7 @@ import { timerUs } from "../../../scenario/evidence/manifests.ts";
 import { durationUs, ratePerSecond } from "../../../scenario/scalars.ts";
 import { itemsAt, setMembers } from "../../workloads/remedy.ts";
 import { cloudFront, statedEntry, writtenObjects } from "../entry-settings.ts";
-import { type Change, fixOf, type Proposal, type Situation } from "../fix.ts";
+import { type Change, defineFixes, eachOf, type Proposal, RANK, type Situation } from "../fix.ts";
 import { sparedCentres } from "../store.ts";
 
 const ENTRY_POINTS = ["network", "entryPoints"];
@@ -27,7 +27,7 @@ const EJECTION_SECONDS = [10, 2] as const;
 /** The default of Envoy's outlier detection. */
 const EJECTION_FAILURES = 5;
 
-export const HEALTH_CHECKS = fixOf(
+const HEALTH_CHECKS = eachOf(
   ofBlamedEntry((entry, situation) => {
     const { files, model } = situation;
     const { path, stated } = statedEntry(files, entry.name);
@@ -77,7 +77,7 @@ export const HEALTH_CHECKS = fixOf(
   }),
 );
 
-export const ENTRY_CAPACITY = fixOf(
+const ENTRY_CAPACITY = eachOf(
   ...CAPACITY_FACTORS.map((factor) =>
     ofBlamedEntry(({ name }, { files }) => {
       const rateIn = (version: typeof files) =>
@@ -96,7 +96,7 @@ export const ENTRY_CAPACITY = fixOf(
 );
 
 /** The timers of BGP without BFD, and those of health checks, are in ../entry-timers.ts. */
-export const FASTER_TAKEOVER = fixOf(
+const FASTER_TAKEOVER = eachOf(
   ofBlamedEntry((entry, { files }) => {
     const { path } = statedEntry(files, entry.name);
     const { advert, bfdInterval } = ENTRY_POINT_DEFAULTS;
@@ -117,7 +117,7 @@ export const FASTER_TAKEOVER = fixOf(
   }),
 );
 
-export const DNS_FALLBACK = fixOf(
+const DNS_FALLBACK = eachOf(
   ofEntryOfKind("dns", (entry, situation) => {
     const { files, model } = situation;
     const { path, stated } = statedEntry(files, entry.name);
@@ -135,7 +135,7 @@ export const DNS_FALLBACK = fixOf(
 );
 
 /** The subject is the Service whose users the present check does not move. */
-export const OTHER_SERVICE_CHECK = fixOf(
+const OTHER_SERVICE_CHECK = eachOf(
   ofEntryOfKind("dns", ({ name, checkedService }, { files, subject }) => {
     const service = qualifiedName(subject);
     if (checkedService === undefined || checkedService === service) return undefined;
@@ -148,7 +148,7 @@ export const OTHER_SERVICE_CHECK = fixOf(
   }),
 );
 
-export const SOONER_HEALTHY = fixOf(
+const SOONER_HEALTHY = eachOf(
   ofEntryOfKind("dns", ({ name, check }, { files }) =>
     check.successes > 1
       ? {
@@ -162,7 +162,7 @@ export const SOONER_HEALTHY = fixOf(
 );
 
 /** The subject is the Service whose pods were ejected, by a mesh or by an entry point. */
-export const MILDER_EJECTION = fixOf(
+const MILDER_EJECTION = eachOf(
   ...EJECTION_SECONDS.map(shorterMeshEjection),
   ...EJECTION_SECONDS.map((seconds) =>
     ofEjection((ejection) =>
@@ -182,7 +182,7 @@ export const MILDER_EJECTION = fixOf(
   ),
 );
 
-export const READINESS_GATE = fixOf(
+const READINESS_GATE = eachOf(
   ofEntryOfKind("cloudLoadBalancer", (entry, situation) => {
     const settings = cloudFront(situation, entry)?.settings;
     if (settings?.targets !== "pods" || settings.isGated) return undefined;
@@ -196,8 +196,20 @@ export const READINESS_GATE = fixOf(
   }),
 );
 
+export const FIXES = defineFixes({
+  healthChecks: { rank: RANK.setting, alternatives: HEALTH_CHECKS },
+  entryCapacity: { rank: RANK.costly, alternatives: ENTRY_CAPACITY },
+  fasterTakeover: { rank: RANK.timer, alternatives: FASTER_TAKEOVER },
+  dnsFallback: { rank: RANK.setting, alternatives: DNS_FALLBACK },
+  otherServiceCheck: { rank: RANK.setting, alternatives: OTHER_SERVICE_CHECK },
+  soonerHealthy: { rank: RANK.timer, alternatives: SOONER_HEALTHY },
+  milderEjection: { rank: RANK.setting, alternatives: MILDER_EJECTION },
+  readinessGate: { rank: RANK.setting, alternatives: READINESS_GATE },
+  allAnnouncers: { rank: RANK.setting, alternatives: [[allAnnouncers]] },
+});
+
 /** Lets every node with a MetalLB speaker announce the address. A patch can make this change. */
-export const ALL_ANNOUNCERS = fixOf(({ files, model: { network, topology }, subject }) => {
+function allAnnouncers({ files, model: { network, topology }, subject }: Situation): ReturnType<Proposal> {
   const entry = network.entryPoints?.find(({ name }) => subject === `entryPoint/${name}`);
   const hostLabels = topology.nodes
     .filter(({ id }) => entry?.hosts.some(({ node }) => node === id))
@@ -226,7 +238,7 @@ export const ALL_ANNOUNCERS = fixOf(({ files, model: { network, topology }, subj
       },
     ],
   };
-});
+}
 
 function shorterMeshEjection(seconds: number): Proposal {
   const path = ["spec", "trafficPolicy", "outlierDetection"];

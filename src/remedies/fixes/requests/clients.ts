@@ -15,7 +15,7 @@ import { DEAD_CONNECTION_TIMEOUT } from "../../../scenario/defaults.ts";
 import { durationUs, fullReference } from "../../../scenario/scalars.ts";
 import { itemsAt } from "../../workloads/remedy.ts";
 import type { EditedFiles } from "../files.ts";
-import { type Fix, fixOf, type Proposal, type Situation } from "../fix.ts";
+import { defineFixes, eachOf, type Proposal, RANK, type Situation } from "../fix.ts";
 import { servicesBefore } from "./services.ts";
 
 interface Client {
@@ -33,9 +33,18 @@ const KEEPALIVES = [
 const RETRIES = 2;
 const CALL_TIMEOUT_SECONDS = [5, 1] as const;
 
-export const CONNECTION_TIMEOUT = fixOf(...KEEPALIVES.map(detectDeadConnections));
+export const FIXES = defineFixes({
+  connectionTimeout: { rank: RANK.setting, alternatives: eachOf(...KEEPALIVES.map(detectDeadConnections)) },
+  retries: { rank: RANK.costly, alternatives: [[proposeRetries]] },
+  fewerRetries: { rank: RANK.setting, alternatives: eachOf(retryAtMost(1), retryAtMost(0)) },
+  /** The subject is the workload whose pods wait for their calls. */
+  callTimeout: { rank: RANK.setting, alternatives: eachOf(...CALL_TIMEOUT_SECONDS.map(shorterCallTimeout)) },
+  independentReadiness: { rank: RANK.setting, alternatives: [[independentProbe("readiness")]] },
+  independentLiveness: { rank: RANK.setting, alternatives: [[independentProbe("liveness")]] },
+  independentStartup: { rank: RANK.setting, alternatives: [[independentProbe("startup")]] },
+});
 
-export const RETRY = fixOf((situation) => {
+function proposeRetries(situation: Situation): ReturnType<Proposal> {
   const lacking = clientsOf(situation).filter(({ stated }) => !stated.retries);
   const inCluster = lacking.filter(({ isInCluster }) => isInCluster);
   if (inCluster.length === 0)
@@ -55,16 +64,11 @@ export const RETRY = fixOf((situation) => {
     caveats: [`Retries add load when ${callee} is already slow.`],
     questions: [{ text: `Can every request to ${callee} be repeated without harm?` }],
   };
-});
-
-export const FEWER_RETRIES = fixOf(retryAtMost(1), retryAtMost(0));
-
-/** The subject is the workload whose pods wait for their calls. */
-export const CALL_TIMEOUT = fixOf(...CALL_TIMEOUT_SECONDS.map(shorterCallTimeout));
+}
 
 /** The subject is the workload whose probe makes a call. */
-export function independentProbe(kind: ProbeKind): Fix {
-  return fixOf(({ files, subject }) => {
+function independentProbe(kind: ProbeKind): Proposal {
+  return ({ files, subject }) => {
     const calls = callsFrom(files, subject).filter((call) => probesOf(call).includes(kind));
     if (calls.length === 0) return undefined;
     const callees = listText(
@@ -80,7 +84,7 @@ export function independentProbe(kind: ProbeKind): Fix {
       caveats: [`A pod that alone cannot reach ${callees} then keeps getting requests.`],
       questions: [{ text: `Does ${nameText(subject)} reconnect to ${callees} without a restart?` }],
     };
-  });
+  };
 }
 
 /** Whether the workload's probe of this kind calls another Service. */

@@ -1,7 +1,9 @@
 /** Lets the pods of a workload find the Services that they call. */
 import { ifChanged, type Remedy, setMembers } from "../../workloads/remedy.ts";
+import { defineFixes, RANK } from "../fix.ts";
+import { ofManifests } from "../workloads.ts";
 
-export const useClusterDns: Remedy = ({ source, paths: { pod }, workload, name }) => {
+const useClusterDns: Remedy = ({ source, paths: { pod }, workload, name }) => {
   const { resolver, hostNetwork } = workload.template.spec;
   if (source === undefined || pod === undefined || resolver === undefined) return undefined;
   const dnsPolicy = hostNetwork ? "ClusterFirstWithHostNet" : "ClusterFirst";
@@ -16,7 +18,7 @@ export const useClusterDns: Remedy = ({ source, paths: { pod }, workload, name }
   });
 };
 
-export const enableServiceLinks: Remedy = ({ source, paths: { pod }, workload, name }) => {
+const enableServiceLinks: Remedy = ({ source, paths: { pod }, workload, name }) => {
   if (source === undefined || pod === undefined || !workload.template.spec.withoutServiceLinks)
     return undefined;
   return ifChanged({
@@ -29,3 +31,8 @@ export const enableServiceLinks: Remedy = ({ source, paths: { pod }, workload, n
     },
   });
 };
+
+export const FIXES = defineFixes({
+  clusterDns: { rank: RANK.setting, alternatives: ofManifests([useClusterDns]) },
+  serviceLinks: { rank: RANK.setting, alternatives: ofManifests([enableServiceLinks]) },
+});

@@ -15,7 +15,7 @@ import type { Edit, WrittenObject } from "../../manifests/edits.ts";
 import type { FixTarget } from "../../manifests/targets.ts";
 import { questionFor } from "../../safety.ts";
 import { itemsAt, selectorOf, setMembers } from "../../workloads/remedy.ts";
-import { type Change, fixOf, type Proposal, type Situation } from "../fix.ts";
+import { type Change, defineFixes, eachOf, type Proposal, RANK, type Situation } from "../fix.ts";
 import { OWN_MANIFESTS } from "../workloads.ts";
 
 type Direction = "ingress" | "egress";
@@ -28,7 +28,9 @@ interface Lookups {
   readonly policies: readonly string[];
 }
 
-export const ALLOW_TRAFFIC = fixOf(missingProtocol, newRule);
+export const FIXES = defineFixes({
+  allowTraffic: { rank: RANK.setting, alternatives: eachOf(missingProtocol, newRule) },
+});
 
 /** A port without a protocol means TCP. A rule that names the port of DNS in this way is meant to allow lookups. */
 function missingProtocol({ files, model, subject }: Situation): Change | undefined {

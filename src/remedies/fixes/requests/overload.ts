@@ -3,25 +3,27 @@ import { namePattern } from "../../../base/name-pattern.ts";
 import { nameText } from "../../../base/words.ts";
 import { fullReference } from "../../../scenario/scalars.ts";
 import { itemsAt } from "../../workloads/remedy.ts";
-import { type Fix, fixOf, type Proposal } from "../fix.ts";
-import { SPARE_REPLICAS } from "../replicas.ts";
+import { defineFixes, eachOf, type Proposal, RANK } from "../fix.ts";
+import { missingReplicas, oneMorePod } from "../replicas.ts";
 import { workloadsBehind } from "./services.ts";
 
 const QUEUE_LENGTHS = [100, 10] as const;
 
-export const BOUNDED_QUEUE = fixOf(...QUEUE_LENGTHS.map(boundedQueue));
-
-/** More replicas of the workloads for which the diagnosed pods wait. */
-export const CALLEE_REPLICAS: Fix = {
-  alternatives: SPARE_REPLICAS.alternatives,
-  units: ({ cause, ...situation }) => {
-    const callees = workloadsBehind(cause?.facts?.blockingCallee, situation);
-    // A workload without a cost serves any number of requests, so it is slow for another reason.
-    return callees
-      .filter((subject) => situation.model.load?.costs.has(subject))
-      .flatMap((subject) => SPARE_REPLICAS.units?.({ ...situation, subject }) ?? []);
+export const FIXES = defineFixes({
+  boundedQueue: { rank: RANK.setting, alternatives: eachOf(...QUEUE_LENGTHS.map(boundedQueue)) },
+  /** More replicas of the workloads for which the diagnosed pods wait. */
+  calleeReplicas: {
+    rank: RANK.setting,
+    alternatives: [[oneMorePod]],
+    units: ({ cause, ...situation }) => {
+      const callees = workloadsBehind(cause?.facts?.blockingCallee, situation);
+      // A workload without a cost serves any number of requests, so it is slow for another reason.
+      return callees
+        .filter((subject) => situation.model.load?.costs.has(subject))
+        .flatMap((subject) => missingReplicas({ ...situation, subject }));
+    },
   },
-};
+});
 
 /** A refused request counts as failed, like one that waits too long. */
 function boundedQueue(queue: number): Proposal {

@@ -1,4 +1,5 @@
 /** Changes to which pods a Service sends requests to. The subject is the Service, unless a fix says otherwise. */
+
 import { parseSubject } from "../../../base/metrics/subject.ts";
 import { isDeepEqual, valueAt } from "../../../base/units/plain-data.ts";
 import { listText, nameText } from "../../../base/words.ts";
@@ -12,9 +13,11 @@ import { imageName } from "../../../scenario/applications/data-stores.ts";
 import { strayBackends } from "../../../scenario/evidence/stray-endpoints.ts";
 import { manifestKey, type WrittenObject } from "../../manifests/edits.ts";
 import { questionFor } from "../../safety.ts";
+import { candidatesOf } from "../../workloads/candidates.ts";
+import { requireSpread } from "../../workloads/placement.ts";
 import { itemsAt, setMembers } from "../../workloads/remedy.ts";
-import { type Alternative, type Fix, fixOf, type Proposal, type Situation } from "../fix.ts";
-import { OWN_MANIFESTS } from "../workloads.ts";
+import { type Alternative, defineFixes, eachOf, type Proposal, RANK, type Situation } from "../fix.ts";
+import { OWN_MANIFESTS, ofManifests } from "../workloads.ts";
 
 /** These keys say which part of an application a pod is. Another key, such as `slot`, may differ in the next release. */
 const PART_KEY = /(?:^|[/._-])(?:app|application|component|name|process|role|service|tier|type)$/i;
@@ -23,10 +26,10 @@ const RELEASE_VALUE =
   /(?:^|[._-])(?:active|baseline|blue|canary|current|green|live|preview|primary|stable|v?\d+)(?:$|[._-])/i;
 
 /** The subject is a workload whose Service keeps requests in their zone. */
-export const ALL_ZONES = fixOf((situation) => {
+function allZones(situation: Situation): ReturnType<Proposal> {
   const { cause } = situation;
   return cause && anyZone({ ...situation, subject: cause.via ?? cause.of });
-});
+}
 
 const anyZone = ofService((source) => {
   const hints = HINT_ANNOTATIONS.filter((key) => valueAt(source.manifest, ["metadata", "annotations", key]));
@@ -41,7 +44,7 @@ const anyZone = ofService((source) => {
 });
 
 /** The members of a StatefulSet find each other by its Service before they are Ready, so they need another one first. */
-export const READY_ENDPOINTS = fixOf(
+const READY_ENDPOINTS = eachOf(
   ofService((source, service, situation) => {
     const name = nameText(situation.subject);
     const isForPeers = workloadsBeside(service, situation).some(
@@ -59,7 +62,7 @@ export const READY_ENDPOINTS = fixOf(
   }),
 );
 
-export const SERVICE_SELECTOR = fixOf(
+const SERVICE_SELECTOR = eachOf(
   ofService((source, service, situation) => {
     const name = nameText(situation.subject);
     const workloads = workloadsBeside(service, situation);
@@ -77,7 +80,7 @@ export const SERVICE_SELECTOR = fixOf(
 );
 
 /** The subject is any workload behind a Service that also selects pods without its port. */
-export const NARROW_SELECTOR = fixOf((situation) => {
+function narrowSelector(situation: Situation): ReturnType<Proposal> {
   const { traffic, discovery } = situation.model;
   const requested = [...traffic, ...(discovery?.calls ?? [])].map(
     ({ namespace, service }) => `service/${namespace}/${service}`,
@@ -86,7 +89,7 @@ export const NARROW_SELECTOR = fixOf((situation) => {
     .filter((subject) => requested.includes(subject))
     .flatMap((subject) => withoutStrayPods({ ...situation, subject }) ?? []);
   return answers.find((answer) => "edits" in answer) ?? answers[0];
-});
+}
 
 const withoutStrayPods = ofService((source, service, situation) => {
   const name = nameText(situation.subject);
@@ -145,7 +148,7 @@ function startsAlike(a: WorkloadObject, b: WorkloadObject, { files }: Situation)
   return isDeepEqual(programOf(a), programOf(b));
 }
 
-export const TARGET_PORT = fixOf(
+const TARGET_PORT = eachOf(
   ofService((source, service, situation) => {
     const name = nameText(situation.subject);
     const declared = backendsOf(service, situation).flatMap(({ template }) =>
@@ -170,19 +173,29 @@ export const TARGET_PORT = fixOf(
   }),
 );
 
+export const FIXES = defineFixes({
+  allZones: { rank: RANK.setting, alternatives: [[allZones]] },
+  readyEndpoints: { rank: RANK.setting, alternatives: READY_ENDPOINTS },
+  serviceSelector: { rank: RANK.setting, alternatives: SERVICE_SELECTOR },
+  narrowSelector: { rank: RANK.setting, alternatives: [[narrowSelector]] },
+  targetPort: { rank: RANK.setting, alternatives: TARGET_PORT },
+  spreadBackends: {
+    rank: RANK.setting,
+    alternatives: ofBackend(ofManifests([requireSpread], ...candidatesOf("replicas"))),
+  },
+});
+
 /** Lets the fix of a workload take a Service too, which stands for the first workload behind it. */
-export function ofBackend({ alternatives }: Fix): Fix {
+export function ofBackend(alternatives: readonly Alternative[]): Alternative[] {
   const forBackend =
     (proposal: Proposal): Proposal =>
     (situation) => {
       const [subject] = workloadsBehind(situation.subject, situation);
       return proposal({ ...situation, subject: subject ?? situation.subject });
     };
-  return {
-    alternatives: alternatives.map(
-      ([first, ...others]): Alternative => [forBackend(first), ...others.map(forBackend)],
-    ),
-  };
+  return alternatives.map(
+    ([first, ...others]): Alternative => [forBackend(first), ...others.map(forBackend)],
+  );
 }
 
 /** Returns the Services through which requests reach the subject, which is a workload or a store. */

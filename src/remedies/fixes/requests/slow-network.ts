@@ -1,11 +1,13 @@
 /** A runbook for a slow or lossy network, which neither Kubernetes nor a health check reacts to. */
 import { qualifiedName } from "../../../base/metrics/subject.ts";
 import { itemsAt } from "../../workloads/remedy.ts";
-import { failuresBehind, fixOf, type Proposal } from "../fix.ts";
+import { defineFixes, eachOf, failuresBehind, type Proposal, RANK } from "../fix.ts";
 import { REACTION } from "../slow-members.ts";
 
-/** A link has two ends, and only a simulation shows which of them the users should leave. */
-export const LEAVE_SLOW_NETWORK = fixOf(leaveCentre(0), leaveCentre(1));
+export const FIXES = defineFixes({
+  /** A link has two ends, and only a simulation shows which of them the users should leave. */
+  leaveSlowNetwork: { rank: RANK.setting, alternatives: eachOf(leaveCentre(0), leaveCentre(1)) },
+});
 
 function leaveCentre(nth: number): Proposal {
   return (situation) => {

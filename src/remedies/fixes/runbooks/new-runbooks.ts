@@ -5,23 +5,29 @@ import { TIMES } from "../../../scenario/init/study/actors.ts";
 import type { ActorInput } from "../../../scenario/schema/actors.ts";
 import { itemsAt } from "../../workloads/remedy.ts";
 import type { EditedFiles } from "../files.ts";
-import { type Change, fixOf } from "../fix.ts";
+import { type Change, defineFixes, type Proposal, RANK, type Situation } from "../fix.ts";
 import { scenarioOnlyStep } from "../manual-steps.ts";
 import { kindOf } from "../runbook-edits.ts";
 
 /** How long a state lasts before an alert fires. It outlasts the restart of a node or of an etcd member. */
 export const ALERT_TIME = "5m";
 
-export const ROLLBACK = fixOf(({ files, subject }) => {
+export const FIXES = defineFixes({
+  rollback: { rank: RANK.setting, alternatives: [[rollback]] },
+  deleteLostNodes: { rank: RANK.setting, alternatives: [[deleteLostNodes]] },
+  recoverEtcdSpace: { rank: RANK.setting, alternatives: [[recoverEtcdSpace]] },
+});
+
+function rollback({ files, subject }: Situation): ReturnType<Proposal> {
   const runbook = {
     name: `roll-back-${parseSubject(subject).name}`,
     when: { rolloutFailed: subject },
     do: [{ rolloutUndo: subject }],
   };
   return newRunbook(files, runbook, `The users of ${nameText(subject)} then get the former release again.`);
-});
+}
 
-export const DELETE_LOST_NODES = fixOf(({ files }) => {
+function deleteLostNodes({ files }: Situation): ReturnType<Proposal> {
   const runbook: ActorInput = {
     name: "delete-lost-nodes",
     when: { nodeNotReadyFor: ALERT_TIME },
@@ -34,10 +40,10 @@ export const DELETE_LOST_NODES = fixOf(({ files }) => {
       questions: [{ text: "Can people make sure that a node is off before they delete it?" }],
     }
   );
-});
+}
 
 /** Deleting data is left out, because only its owner can choose it. */
-export const RECOVER_ETCD_SPACE = fixOf(({ files, cause, model }) => {
+function recoverEtcdSpace({ files, cause, model }: Situation): ReturnType<Proposal> {
   const runbook: ActorInput = {
     name: "free-etcd-space",
     ...(model.clusters && { cluster: cause?.cluster ?? model.topology.clusters?.[0] }),
@@ -45,7 +51,7 @@ export const RECOVER_ETCD_SPACE = fixOf(({ files, cause, model }) => {
     do: [{ compact: true }, { defragment: {} }, { disarm: true }],
   };
   return newRunbook(files, runbook, "A member answers no request while it is defragmented.");
-});
+}
 
 /** Returns undefined if the files have the runbook already. */
 export function newRunbook(

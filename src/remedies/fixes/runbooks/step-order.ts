@@ -6,11 +6,17 @@
  */
 import { listText } from "../../../base/words.ts";
 import type { StepInput } from "../../../scenario/schema/actors.ts";
-import { failuresBehind, fixOf, type Proposal } from "../fix.ts";
+import { defineFixes, eachOf, failuresBehind, type Proposal, RANK } from "../fix.ts";
 import { scenarioOnlyStep } from "../manual-steps.ts";
 import { kindOf, lossIn, phaseOf, rankOf, runbookFor, startsWayBack } from "../runbook-edits.ts";
 
-export const STEP_ORDER = fixOf(reordered(rankOf), reordered(withChoresLast));
+export const FIXES = defineFixes({
+  stepOrder: {
+    rank: RANK.setting,
+    alternatives: eachOf(reordered(rankOf), reordered(withChoresLast)),
+    limit: "Seatrial knows no better order of the steps of this runbook",
+  },
+});
 
 /** A store that has a replica running needs none of the steps on nodes and pods, apart from a scale-up. */
 function withChoresLast(step: StepInput): number {

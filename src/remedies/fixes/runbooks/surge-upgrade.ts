@@ -1,8 +1,12 @@
 /** Lets an upgrade add each new node before it drains an old one. The upgrade itself stays, with its times. */
-import { fixOf } from "../fix.ts";
+import { defineFixes, type Proposal, RANK, type Situation } from "../fix.ts";
 import { scenarioOnlyStep } from "../manual-steps.ts";
 
-export const SURGE_UPGRADE = fixOf(({ files }) => {
+export const FIXES = defineFixes({
+  surgeUpgrade: { rank: RANK.setting, alternatives: [[surgeUpgrade]] },
+});
+
+function surgeUpgrade({ files }: Situation): ReturnType<Proposal> {
   const { actors = [] } = files.edited().parsed.scenario.spec;
   for (const [index, { name, do: steps }] of actors.entries()) {
     const edits = steps.flatMap(({ upgrade }, position) =>
@@ -20,4 +24,4 @@ export const SURGE_UPGRADE = fixOf(({ files }) => {
     };
   }
   return undefined;
-});
+}

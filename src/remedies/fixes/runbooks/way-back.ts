@@ -17,10 +17,12 @@ import type { ActorInput, StepInput } from "../../../scenario/schema/actors.ts";
 import { itemsAt } from "../../workloads/remedy.ts";
 import { itemOf } from "../data.ts";
 import type { EditedFiles } from "../files.ts";
-import { type Change, fixOf, type Proposal, type Situation } from "../fix.ts";
+import { type Change, defineFixes, eachOf, type Proposal, RANK, type Situation } from "../fix.ts";
 import { scenarioOnlyStep } from "../manual-steps.ts";
 import { centresAt, kindOf, lossIn, startsWayBack, storeIn } from "../runbook-edits.ts";
 import { ASSUMED_WRITES } from "../stores/backup.ts";
+
+const UNDO_LIMIT = "Seatrial adds only a documented step that the runbook for a lost site lacks";
 
 const COSTS: Readonly<Record<string, string>> = {
   rebuildReplica:
@@ -36,7 +38,7 @@ interface EditedRunbook {
 }
 
 /** The subject is the runbook. It stops at its first refusal, so its later switchovers get their rebuilds too. */
-export const REBUILD_BEFORE_SWITCHOVER = fixOf((situation) => {
+function rebuildBeforeSwitchover(situation: Situation): ReturnType<Proposal> {
   const actor = actorsIn(situation.files).find(({ name }) => name === situation.subject);
   if (actor === undefined) return undefined;
   const start = actor.do.findIndex(startsWayBack);
@@ -50,10 +52,10 @@ export const REBUILD_BEFORE_SWITCHOVER = fixOf((situation) => {
     return [{ rebuildReplica: { of: store, in: location } }, step];
   });
   return withAddedSteps(situation, [{ actor, steps }]);
-});
+}
 
 /** The subject is `etcd` or a store. A switchover and synchronous replication need the members, so these return first. */
-export const RETURN_MEMBERS = fixOf(
+const RETURN_MEMBERS = eachOf(
   undoing(
     (step) =>
       (step.fence ?? step.forceNewCluster ?? step.restore ?? step.forceQuorum ?? step.promoteReplica) !==
@@ -65,15 +67,34 @@ export const RETURN_MEMBERS = fixOf(
   ),
 );
 
-export const RETURN_TO_SYNC_REPLICATION = fixOf(
-  undoing(
-    (step) => (step.relaxReplication ?? step.promoteReplica ?? step.forceQuorum) !== undefined,
-    ({ subject }) => ({ restoreReplication: { of: subject } }),
-  ),
-);
+export const FIXES = defineFixes({
+  rebuildBeforeSwitchover: {
+    rank: RANK.setting,
+    alternatives: [[rebuildBeforeSwitchover]],
+    limit: "the runbook has that step already, or the product documents no rebuild",
+  },
+  returnMembers: { rank: RANK.setting, alternatives: RETURN_MEMBERS, limit: UNDO_LIMIT },
+  returnToSyncReplication: {
+    rank: RANK.setting,
+    alternatives: [
+      [
+        undoing(
+          (step) => (step.relaxReplication ?? step.promoteReplica ?? step.forceQuorum) !== undefined,
+          ({ subject }) => ({ restoreReplication: { of: subject } }),
+        ),
+      ],
+    ],
+    limit: UNDO_LIMIT,
+  },
+  addMemberAfterRepair: {
+    rank: RANK.setting,
+    alternatives: [[addMemberAfterRepair]],
+    limit: "Seatrial moves only a step that precedes the wait for a lost centre, site or cluster",
+  },
+});
 
 /** The subject is the runbook. */
-export const ADD_MEMBER_AFTER_REPAIR = fixOf(({ files, model, subject, failures }) => {
+function addMemberAfterRepair({ files, model, subject, failures }: Situation): ReturnType<Proposal> {
   const actor = actorsIn(files).find(({ name }) => name === subject);
   const [loss] = failures
     .filter(({ repairUs }) => repairUs !== undefined)
@@ -91,7 +112,7 @@ export const ADD_MEMBER_AFTER_REPAIR = fixOf(({ files, model, subject, failures 
   return changeOfRunbooks(files, [{ actor, steps }], `move addMember after the repair of ${loss.name}`, [
     "etcd has fewer members until the repair.",
   ]);
-});
+}
 
 /** Adds the step of `undoStep` to each runbook for the loss of a site in which a step that `needsUndo` acts on the subject. */
 function undoing(

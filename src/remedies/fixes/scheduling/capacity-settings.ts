@@ -5,13 +5,26 @@ import { nameText } from "../../../base/words.ts";
 import { scaleTargetOf } from "../../../kube/rules/workload-kinds.ts";
 import { bytesOf } from "../../../scenario/scalars.ts";
 import { itemsAt, orNothing, setMembers } from "../../workloads/remedy.ts";
-import { type Fix, fixOf, type Situation } from "../fix.ts";
-import { SPARE_REPLICAS } from "../replicas.ts";
+import { defineFixes, type Proposal, RANK, type Situation } from "../fix.ts";
+import { missingReplicas, oneMorePod } from "../replicas.ts";
 import { OWN_MANIFESTS } from "../workloads.ts";
 
 const GIB = 2 ** 30;
 
-export const FULL_STANDBY = fixOf(({ files, root }) => {
+export const FIXES = defineFixes({
+  fullStandby: { rank: RANK.costly, alternatives: [[fullStandby]] },
+  /** The subject of the need is the Service whose name was looked up. */
+  dnsReplicas: {
+    rank: RANK.setting,
+    alternatives: [[oneMorePod]],
+    units: (situation) =>
+      dnsServersOf(situation).flatMap((subject) => missingReplicas({ ...situation, subject })),
+  },
+  oneAutoscaler: { rank: RANK.setting, alternatives: [[oneAutoscaler]] },
+  largerDisks: { rank: RANK.costly, alternatives: [[largerDisks]] },
+});
+
+function fullStandby({ files, root }: Situation): ReturnType<Proposal> {
   const { clusters = [] } = files.opened.parsed.scenario.spec;
   const index = clusters.findIndex(({ name }) => root?.kind === "reducedCluster" && name === root.cluster);
   const cluster = clusters[index];
@@ -26,17 +39,10 @@ export const FULL_STANDBY = fixOf(({ files, root }) => {
     ],
     isWorkByHand: true,
   };
-});
-
-/** The subject of the need is the Service whose name was looked up. */
-export const DNS_REPLICAS: Fix = {
-  alternatives: SPARE_REPLICAS.alternatives,
-  units: (situation) =>
-    dnsServersOf(situation).flatMap((subject) => SPARE_REPLICAS.units?.({ ...situation, subject }) ?? []),
-};
+}
 
 /** No edit deletes an object, so the simulator is shown further autoscalers that scale nothing. People delete them. */
-export const ONE_AUTOSCALER = fixOf(({ files, subject }) => {
+function oneAutoscaler({ files, subject }: Situation): ReturnType<Proposal> {
   if (!files.canEditManifests) return OWN_MANIFESTS;
   const manifests = files.manifests();
   const [kept, ...others] = (manifests.target(subject)?.neighbours ?? [])
@@ -58,10 +64,10 @@ export const ONE_AUTOSCALER = fixOf(({ files, subject }) => {
     ],
     isWorkByHand: true,
   };
-});
+}
 
 /** Data that keeps growing fills any disk, so this helps only for as long as the simulation shows. */
-export const LARGER_DISKS = fixOf(({ files, model }) => {
+function largerDisks({ files, model }: Situation): ReturnType<Proposal> {
   const disks = itemsAt(files.original.field(["topology"]), ["disks"]);
   const stated = disks.flatMap(({ size }) => (size === undefined ? [] : bytesOf(String(size))));
   const ofNodes = model.topology.nodes.map(({ allocatable }) =>
@@ -77,7 +83,7 @@ export const LARGER_DISKS = fixOf(({ files, model }) => {
     manualSteps: [`Give the nodes disks of ${size}.`],
     isWorkByHand: true,
   };
-});
+}
 
 function dnsServersOf({ files, model }: Situation): string[] {
   const { server } = model.discovery?.dns ?? {};

@@ -13,7 +13,7 @@ import { isWorkload, subjectOf } from "../../../kube/rules/workload-kinds.ts";
 import type { TopologyNode } from "../../../topology/topology.ts";
 import type { Edit } from "../../manifests/edits.ts";
 import { questionFor } from "../../safety.ts";
-import { fixOf, type Proposal, type Situation } from "../fix.ts";
+import { defineFixes, eachOf, type Proposal, RANK, type Situation } from "../fix.ts";
 import { scenarioOnlyStep } from "../manual-steps.ts";
 import { rewritten } from "../setting-text.ts";
 import { settingsOf } from "./node-autoscaler.ts";
@@ -46,7 +46,9 @@ const LIMITS: readonly Limit[] = [
   },
 ];
 
-export const HIGHER_CLUSTER_LIMIT = fixOf(...LIMITS.map(higherLimit));
+export const FIXES = defineFixes({
+  clusterLimit: { rank: RANK.setting, alternatives: eachOf(...LIMITS.map(higherLimit)) },
+});
 
 function higherLimit({ flag, unit, simulated, ofNode, asField }: Limit): Proposal {
   return (situation) => {

@@ -3,11 +3,15 @@ import { formatQuantity } from "../../../base/units/quantity.ts";
 import { listText, nameText } from "../../../base/words.ts";
 import { Placements } from "../../../cluster/results/placement.ts";
 import { amountOf, podRequestsOf, roundedAmount } from "../../../policies/framework/pod-requests.ts";
-import { fixOf } from "../fix.ts";
+import { defineFixes, type Proposal, RANK, type Situation } from "../fix.ts";
 import { centresOf } from "../nodes.ts";
 
+export const FIXES = defineFixes({
+  largerNodes: { rank: RANK.costly, alternatives: [[largerNodes]] },
+});
+
 /** Each centre of the pool gets one, so that the pod survives the loss of any of them. */
-export const LARGER_NODES = fixOf(({ files, model, subject }) => {
+function largerNodes({ files, model, subject }: Situation): ReturnType<Proposal> {
   const { workload } = files.manifests().target(subject) ?? {};
   if (workload === undefined) return undefined;
   const { spec } = workload.template;
@@ -43,4 +47,4 @@ export const LARGER_NODES = fixOf(({ files, model, subject }) => {
     assumes: `its nodes have ${factor} times the CPU and memory of those of pool ${like.pool}`,
     isWorkByHand: true,
   };
-});
+}

@@ -6,12 +6,53 @@ import type { YamlPath } from "../../../kube/read/yaml-document.ts";
 import { durationUs } from "../../../scenario/scalars.ts";
 import { NODE_DEFAULTS } from "../../../scenario/schema/autoscaling.ts";
 import { itemsAt, orNothing } from "../../workloads/remedy.ts";
-import { fixOf, type Proposal, type Situation } from "../fix.ts";
+import { defineFixes, type Proposal, RANK, type Situation } from "../fix.ts";
 import { scenarioOnlyStep } from "../manual-steps.ts";
 import { centresOf } from "../nodes.ts";
 
+export const FIXES = defineFixes({
+  zonalGroups: { rank: RANK.setting, alternatives: [[zonalGroups]] },
+  longerProvisionTime: {
+    rank: RANK.setting,
+    alternatives: [
+      [
+        timer(
+          "maxNodeProvisionTime",
+          (oldUs) => 2 * oldUs,
+          "A node that never arrives is then given up later.",
+        ),
+      ],
+    ],
+  },
+  /** The shorter limit stays above the time that nearly every node of the large clouds needs to join. */
+  shorterProvisionTime: {
+    rank: RANK.setting,
+    alternatives: [
+      [
+        timer(
+          "maxNodeProvisionTime",
+          (oldUs) => Math.min(oldUs, 7 * MINUTE),
+          "A slow node is then given up before it joins.",
+        ),
+      ],
+    ],
+  },
+  longerBackOff: {
+    rank: RANK.setting,
+    alternatives: [
+      [
+        timer(
+          "initialNodeGroupBackoffDuration",
+          (oldUs) => Math.max(oldUs, durationUs(NODE_DEFAULTS.maxNodeGroupBackoffDuration)),
+          "A node group that has machines again is then used later.",
+        ),
+      ],
+    ],
+  },
+});
+
 /** A pool with limits of its own is a node group in its centre. The limits of the former group are divided among them. */
-export const ZONAL_GROUPS = fixOf((situation) => {
+function zonalGroups(situation: Situation): ReturnType<Proposal> {
   const { files, root } = situation;
   const name = root?.kind === "noNewNode" ? root.groupToSplit : undefined;
   const path = settingsOf(situation);
@@ -50,28 +91,7 @@ export const ZONAL_GROUPS = fixOf((situation) => {
     assumes: `each group may grow to ${maximum} nodes`,
     isWorkByHand: true,
   };
-});
-
-export const LONGER_PROVISION_TIME = fixOf(
-  timer("maxNodeProvisionTime", (oldUs) => 2 * oldUs, "A node that never arrives is then given up later."),
-);
-
-/** The shorter limit stays above the time that nearly every node of the large clouds needs to join. */
-export const SHORTER_PROVISION_TIME = fixOf(
-  timer(
-    "maxNodeProvisionTime",
-    (oldUs) => Math.min(oldUs, 7 * MINUTE),
-    "A slow node is then given up before it joins.",
-  ),
-);
-
-export const LONGER_BACK_OFF = fixOf(
-  timer(
-    "initialNodeGroupBackoffDuration",
-    (oldUs) => Math.max(oldUs, durationUs(NODE_DEFAULTS.maxNodeGroupBackoffDuration)),
-    "A node group that has machines again is then used later.",
-  ),
-);
+}
 
 const FLAGS = {
   maxNodeProvisionTime: "--max-node-provision-time",

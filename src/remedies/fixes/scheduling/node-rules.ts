@@ -7,7 +7,7 @@ import { tieToNode } from "../../manifests/node-ties.ts";
 import { holdsData } from "../../manifests/replication.ts";
 import { questionFor } from "../../safety.ts";
 import { ifChanged, itemsAt, orNothing, type Remedy, setMembers } from "../../workloads/remedy.ts";
-import { fixOf, type Proposal, type Situation } from "../fix.ts";
+import { defineFixes, type Proposal, RANK, type Situation } from "../fix.ts";
 import { relaxesIsolation } from "../isolation.ts";
 import { ofWorkload } from "../workloads.ts";
 
@@ -16,10 +16,12 @@ const PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution";
 /** The highest weight of a preferred term. */
 const WEIGHT_MAX = 100;
 
-export const TOLERATE_TAINT = fixOf(relaxing(toleration));
-export const PREFER_NODES = fixOf(relaxing(preferredNodes));
-export const PREFER_PODS = fixOf(relaxing(() => preferredPods));
-export const SCHEDULE_ANYWAY = fixOf(relaxing(() => scheduleAnyway));
+export const FIXES = defineFixes({
+  tolerateTaint: { rank: RANK.setting, alternatives: [[relaxing(toleration)]] },
+  preferNodes: { rank: RANK.costly, alternatives: [[relaxing(preferredNodes)]] },
+  preferPods: { rank: RANK.setting, alternatives: [[relaxing(() => preferredPods)]] },
+  scheduleAnyway: { rank: RANK.costly, alternatives: [[relaxing(() => scheduleAnyway)]] },
+});
 
 function relaxing(remedyFor: (situation: Situation) => Remedy): Proposal {
   return (situation) => {

@@ -3,13 +3,19 @@ import { isDeepEqual } from "../../../base/units/plain-data.ts";
 import { nameText } from "../../../base/words.ts";
 import { manifestKey } from "../../manifests/edits.ts";
 import { itemsAt } from "../../workloads/remedy.ts";
-import { fixOf } from "../fix.ts";
+import { defineFixes, type Proposal, RANK, type Situation } from "../fix.ts";
 import { scenarioOnlyStep } from "../manual-steps.ts";
 import { OWN_MANIFESTS } from "../workloads.ts";
 
 const DEFAULT_CLASS = "storageclass.kubernetes.io/is-default-class";
 
-export const EXEMPT_FROM_DESCHEDULER = fixOf(({ files, subject }) => {
+export const FIXES = defineFixes({
+  exemptFromDescheduler: { rank: RANK.setting, alternatives: [[exemptFromDescheduler]] },
+  nodeLocalDns: { rank: RANK.setting, alternatives: [[nodeLocalDns]] },
+  missingStorageClass: { rank: RANK.setting, alternatives: [[missingStorageClass]] },
+});
+
+function exemptFromDescheduler({ files, subject }: Situation): ReturnType<Proposal> {
   const path = ["descheduler", "policy", "profiles"];
   const profiles = itemsAt(files.field(path), []);
   const [label] = Object.entries(files.manifests().target(subject)?.workload.template.labels ?? {});
@@ -38,18 +44,20 @@ export const EXEMPT_FROM_DESCHEDULER = fixOf(({ files, subject }) => {
     caveats: [`The descheduler then moves no pod with the label ${label.join("=")}.`],
     manualSteps: [scenarioOnlyStep("Add that labelSelector to the DefaultEvictor of your DeschedulerPolicy")],
   };
-});
+}
 
-export const NODE_LOCAL_DNS = fixOf(({ files }) => ({
-  summary: "a DNS cache on each node",
-  edits: files.set(["network", "dns"], { nodeLocal: true }),
-  caveats: ["Each node runs one more pod, and a changed record reaches the clients later."],
-  manualSteps: ["Install NodeLocal DNSCache."],
-  isWorkByHand: true,
-}));
+function nodeLocalDns({ files }: Situation): ReturnType<Proposal> {
+  return {
+    summary: "a DNS cache on each node",
+    edits: files.set(["network", "dns"], { nodeLocal: true }),
+    caveats: ["Each node runs one more pod, and a changed record reaches the clients later."],
+    manualSteps: ["Install NodeLocal DNSCache."],
+    isWorkByHand: true,
+  };
+}
 
 /** The class is all that the simulator needs. Its driver is for people to install. */
-export const MISSING_STORAGE_CLASS = fixOf(({ files, root, subject }) => {
+function missingStorageClass({ files, root, subject }: Situation): ReturnType<Proposal> {
   const [missing] = (root?.kind === "rejected" ? root.reasons : []).flatMap(
     (reason) => (reason.code === "claim" && reason.missingClass) || [],
   );
@@ -77,4 +85,4 @@ export const MISSING_STORAGE_CLASS = fixOf(({ files, root, subject }) => {
     assumes: "its volumes are zonal disks",
     isWorkByHand: true,
   };
-});
+}

@@ -15,7 +15,7 @@ import { quantityOf } from "../../../scenario/scalars.ts";
 import { defaultCpuLimitIn } from "../../list/pods.ts";
 import { holdsData } from "../../manifests/replication.ts";
 import { ifChanged, itemsAt, type Remedy, setMembers } from "../../workloads/remedy.ts";
-import { fixOf, type Proposal } from "../fix.ts";
+import { defineFixes, eachOf, type Proposal, RANK, type Situation } from "../fix.ts";
 import { ofWorkload } from "../workloads.ts";
 
 type Resource = "cpu" | "memory" | "ephemeral-storage";
@@ -28,10 +28,8 @@ const CPU_FACTORS = [2n, 4n];
 /** The requests of a container that has none. They are those of a small sidecar. */
 const ASSUMED_REQUESTS: Readonly<Record<string, string>> = { cpu: "100m", memory: "128Mi" };
 
-export const ENOUGH_RESOURCES = fixOf(...HEADROOM_FACTORS.map(coveringUse));
-
 /** A pod without a limit that keeps growing is then killed by itself, before its node runs out. */
-export const RESOURCE_LIMIT = fixOf((situation) => {
+function resourceLimit(situation: Situation): ReturnType<Proposal> {
   const { root } = situation;
   if (root?.kind !== "shortage" || root.holder === undefined) return undefined;
   const { requestBytes, usedBytes } = root.holder;
@@ -47,11 +45,9 @@ export const RESOURCE_LIMIT = fixOf((situation) => {
     };
     return change && "edits" in change ? { ...change, question } : change;
   })(situation);
-});
+}
 
-export const HIGHER_CPU_LIMIT = fixOf(...CPU_FACTORS.map(raisingCpuLimit));
-
-export const HIGHER_CPU_REQUEST = fixOf(
+const HIGHER_CPU_REQUEST = eachOf(
   ...CPU_FACTORS.map((factor) =>
     ofWorkload(
       raising(
@@ -63,7 +59,15 @@ export const HIGHER_CPU_REQUEST = fixOf(
   ),
 );
 
-export const MISSING_REQUESTS = fixOf((situation) => {
+export const FIXES = defineFixes({
+  enoughResources: { rank: RANK.setting, alternatives: eachOf(...HEADROOM_FACTORS.map(coveringUse)) },
+  resourceLimit: { rank: RANK.setting, alternatives: [[resourceLimit]] },
+  cpuLimit: { rank: RANK.setting, alternatives: eachOf(...CPU_FACTORS.map(raisingCpuLimit)) },
+  cpuRequest: { rank: RANK.setting, alternatives: HIGHER_CPU_REQUEST },
+  missingRequests: { rank: RANK.setting, alternatives: [[missingRequests]] },
+});
+
+function missingRequests(situation: Situation): ReturnType<Proposal> {
   const { root } = situation;
   const wanted = Object.entries(ASSUMED_REQUESTS).filter(
     ([name]) => root?.kind !== "noRequest" || name === root.resource,
@@ -97,7 +101,7 @@ export const MISSING_REQUESTS = fixOf((situation) => {
   return change && "edits" in change
     ? { ...change, assumes: `a container without a request needs ${amounts}` }
     : change;
-});
+}
 
 function coveringUse(factor: number): Proposal {
   return (situation) => {

@@ -7,15 +7,13 @@ import { manifestKey } from "../../manifests/edits.ts";
 import { holdsData } from "../../manifests/replication.ts";
 import { questionFor } from "../../safety.ts";
 import { ifChanged, itemsAt, type Remedy, selectorOf, setMembers } from "../../workloads/remedy.ts";
-import { fixOf } from "../fix.ts";
+import { defineFixes, eachOf, type Proposal, RANK, type Situation } from "../fix.ts";
 import { OWN_MANIFESTS, ofWorkload } from "../workloads.ts";
 
 /** The labels with which the StatefulSet controller tells its pods apart. */
 const POD_LABELS = ["statefulset.kubernetes.io/pod-name", "apps.kubernetes.io/pod-index"];
 
-export const LONGER_TOLERATIONS = fixOf(...[900, 3600].map((seconds) => ofWorkload(tolerating(seconds))));
-
-export const FORBID_OVERLAP = fixOf(({ files, subject }) => {
+function forbidOverlap({ files, subject }: Situation): ReturnType<Proposal> {
   if (!files.canEditManifests) return OWN_MANIFESTS;
   const { namespace = "", name } = parseSubject(subject);
   const source = files.manifests().written.get(manifestKey("batch", "CronJob", namespace, name));
@@ -28,9 +26,9 @@ export const FORBID_OVERLAP = fixOf(({ files, subject }) => {
       questions: [{ text: `May ${nameText(subject)} skip a Job?` }],
     }
   );
-});
+}
 
-export const DAEMONS_WITHOUT_SURGE = fixOf(
+const DAEMONS_WITHOUT_SURGE = eachOf(
   ofWorkload(({ source, workload, name }) => {
     if (source === undefined || workload.kind !== "DaemonSet") return undefined;
     return ifChanged({
@@ -45,7 +43,7 @@ export const DAEMONS_WITHOUT_SURGE = fixOf(
   }),
 );
 
-export const ROLLING_UPDATE = fixOf(
+const ROLLING_UPDATE = eachOf(
   ofWorkload(({ source, name }) => {
     if (source === undefined || valueAt(source.manifest, ["spec", "updateStrategy", "type"]) !== "OnDelete")
       return undefined;
@@ -62,7 +60,18 @@ export const ROLLING_UPDATE = fixOf(
   }),
 );
 
-export const SELECT_ALL_PODS = fixOf(({ files, root, subject }) => {
+export const FIXES = defineFixes({
+  longerTolerations: {
+    rank: RANK.setting,
+    alternatives: eachOf(...[900, 3600].map((seconds) => ofWorkload(tolerating(seconds)))),
+  },
+  forbidOverlap: { rank: RANK.setting, alternatives: [[forbidOverlap]] },
+  daemonsWithoutSurge: { rank: RANK.setting, alternatives: DAEMONS_WITHOUT_SURGE },
+  rollingUpdate: { rank: RANK.setting, alternatives: ROLLING_UPDATE },
+  selectAllPods: { rank: RANK.setting, alternatives: [[selectAllPods]] },
+});
+
+function selectAllPods({ files, root, subject }: Situation): ReturnType<Proposal> {
   if (root?.kind !== "onePodService") return undefined;
   if (!files.canEditManifests) return OWN_MANIFESTS;
   const { namespace = "", name } = parseSubject(root.service);
@@ -87,7 +96,7 @@ export const SELECT_ALL_PODS = fixOf(({ files, root, subject }) => {
       },
     ],
   };
-});
+}
 
 function tolerating(seconds: number): Remedy {
   return ({ source, paths, workload }) => {

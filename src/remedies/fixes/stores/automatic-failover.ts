@@ -4,7 +4,7 @@ import { ROLES } from "../../../cluster/applications/rules/model.ts";
 import type { Edit } from "../../manifests/edits.ts";
 import { itemsAt } from "../../workloads/remedy.ts";
 import { itemOf } from "../data.ts";
-import { type Change, fixOf, type Situation } from "../fix.ts";
+import { type Change, defineFixes, eachOf, RANK, type Situation } from "../fix.ts";
 import { ofEntry, type PlacedEntry } from "../placed-stores.ts";
 import { ruleOf } from "../store.ts";
 
@@ -14,7 +14,9 @@ const TIMES = { detection: "30s", promotion: "10s" } as const;
 /** An operator needs no quorum of members, so two of them are enough. The clients ask which pod is the primary. */
 const MANAGED = { election: "operator", clients: "direct", ...TIMES } as const;
 
-export const AUTOMATIC_FAILOVER = fixOf(ofWorkloads, ofEntry(ofExternal));
+export const FIXES = defineFixes({
+  automaticFailover: { rank: RANK.setting, alternatives: eachOf(ofWorkloads, ofEntry(ofExternal)) },
+});
 
 /** The entry keeps its own `failover`, which the scenario requires. */
 function ofExternal(

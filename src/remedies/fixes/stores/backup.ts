@@ -20,7 +20,7 @@ import { hasClaimTemplate } from "../../manifests/replication.ts";
 import { itemsAt } from "../../workloads/remedy.ts";
 import { itemOf } from "../data.ts";
 import type { EditedFiles } from "../files.ts";
-import { type Change, type Fix, failuresBehind, fixOf, type Proposal, type Situation } from "../fix.ts";
+import { type Change, defineFixes, failuresBehind, type Proposal, RANK, type Situation } from "../fix.ts";
 import { scenarioOnlyStep } from "../manual-steps.ts";
 import { kindOf, lossIn, storeIn, withSteps } from "../runbook-edits.ts";
 import { ALERT_TIME, newRunbook } from "../runbooks/new-runbooks.ts";
@@ -33,10 +33,11 @@ import { type DamagedStore, damageIn, LIMIT_FRACTION_MAX, ofDamage, restorableSt
 export const ASSUMED_WRITES = "1/s";
 const RESTORE_COST = "A restore loses the writes since the backup.";
 
-/** The second alternative is for a store that has its backup already. */
-export const BACKUP_AND_RESTORE: Fix = { alternatives: [[backup, restoreStep], [restoreStep]] };
-
-export const WRITE_ALONE_AFTER_RESTORE = fixOf(ofDamage(writeAlone));
+export const FIXES = defineFixes({
+  /** The second alternative is for a store that has its backup already. */
+  backupAndRestore: { rank: RANK.setting, alternatives: [[backup, restoreStep], [restoreStep]] },
+  writeAloneAfterRestore: { rank: RANK.setting, alternatives: [[ofDamage(writeAlone)]] },
+});
 
 function backup(situation: Situation): ReturnType<Proposal> {
   const { files, model, subject, failures } = situation;

@@ -16,7 +16,7 @@ import type { ApplicationModel, BackupModel } from "../../../cluster/application
 import { TIMES } from "../../../scenario/init/study/actors.ts";
 import { durationUs } from "../../../scenario/scalars.ts";
 import type { EditedFiles } from "../files.ts";
-import { fixOf, type Proposal, type Situation } from "../fix.ts";
+import { defineFixes, type Proposal, RANK, type Situation } from "../fix.ts";
 import { archiveEdits, backupField, pathOfCopy, pathOfStore, settingChange } from "./copy-settings.ts";
 import {
   canReplayLog,
@@ -38,10 +38,12 @@ const REPLAY_FRACTIONS = [1, 1 / 2, 1 / 4];
 /** The longest retention of automated backups in RDS, Aurora and Azure, and of the log in Cloud SQL Enterprise Plus. */
 const MANAGED_RETENTION_MAX_US = 35 * DAY;
 
-export const LONGER_RETENTION = fixOf(ofDamage(longerRetention));
-export const PROTECTED_BACKUP = fixOf(ofDamage(protectedBackup));
-export const ARCHIVED_LOG = fixOf(ofDamage(archivedLog));
-export const DELAYED_REPLICA = fixOf(ofDamage(delayedReplica));
+export const FIXES = defineFixes({
+  longerRetention: { rank: RANK.setting, alternatives: [[ofDamage(longerRetention)]] },
+  protectedBackup: { rank: RANK.setting, alternatives: [[ofDamage(protectedBackup)]] },
+  archivedLog: { rank: RANK.setting, alternatives: [[ofDamage(archivedLog)]] },
+  delayedReplica: { rank: RANK.setting, alternatives: [[ofDamage(delayedReplica)]] },
+});
 
 /** Returns a retention for a copy that is `ageUs` old at the notice. */
 export function retentionFor(ageUs: Micros, { waitedUs }: DamagedStore): Micros {

@@ -7,7 +7,7 @@ import type { ApplicationModel } from "../../../cluster/applications/rules/model
 import type { Model } from "../../../cluster/model/model.ts";
 import { compile } from "../../../scenario/compile/compile.ts";
 import type { EditedFiles } from "../files.ts";
-import { type Change, fixOf, type Situation } from "../fix.ts";
+import { type Change, defineFixes, eachOf, RANK, type Situation } from "../fix.ts";
 import { ruleOf, storeIn } from "../store.ts";
 
 interface Correction {
@@ -51,7 +51,9 @@ const CORRECTIONS: readonly Correction[] = [
   },
 ];
 
-export const CORRECTED_SETTING = fixOf(harmfulSetting, asyncSetting);
+export const FIXES = defineFixes({
+  storeSetting: { rank: RANK.setting, alternatives: eachOf(harmfulSetting, asyncSetting) },
+});
 
 function harmfulSetting({ files, subject, root }: Situation): Change | undefined {
   const { applications = [], storeRisks = [] } = modelOf(files) ?? {};

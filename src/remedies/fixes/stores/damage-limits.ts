@@ -8,16 +8,24 @@ import { durationText } from "../../../base/units/duration-text.ts";
 import { MINUTE } from "../../../base/units/time.ts";
 import { nameText } from "../../../base/words.ts";
 import { waitsForReplica } from "../../list/damage.ts";
-import { fixOf } from "../fix.ts";
+import { defineFixes, RANK } from "../fix.ts";
 import { type DamagedStore, ofDamage } from "./damage.ts";
 
-/** A need with a cause is about the outage, and one without is about the lost writes. */
-export const DAMAGE_LIMITS = fixOf(
-  ofDamage((damaged, { cause }) => {
-    const obstacle = cause === undefined ? lateNotice(damaged) : slowRestore(damaged);
-    return obstacle === undefined ? undefined : { obstacle };
-  }),
-);
+export const FIXES = defineFixes({
+  /** A need with a cause is about the outage, and one without is about the lost writes. */
+  // What no fix can reach is the first thing to report.
+  damageLimits: {
+    rank: RANK.first,
+    alternatives: [
+      [
+        ofDamage((damaged, { cause }) => {
+          const obstacle = cause === undefined ? lateNotice(damaged) : slowRestore(damaged);
+          return obstacle === undefined ? undefined : { obstacle };
+        }),
+      ],
+    ],
+  },
+});
 
 function lateNotice({ store, facts: { unnoticedUs }, rpoUs }: DamagedStore): string | undefined {
   if (unnoticedUs <= rpoUs) return undefined;

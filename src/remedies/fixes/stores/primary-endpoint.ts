@@ -5,12 +5,12 @@ import { nameText } from "../../../base/words.ts";
 import { managedEndpointOf } from "../../../kube/read/managed-endpoints.ts";
 import { manifestKey } from "../../manifests/edits.ts";
 import { setMembers } from "../../workloads/remedy.ts";
-import { fixOf } from "../fix.ts";
+import { defineFixes, eachOf, RANK } from "../fix.ts";
 import { ofEntry } from "../placed-stores.ts";
 
 const STAND_IN = "primary-endpoint.invalid";
 
-export const PRIMARY_ENDPOINT = fixOf(
+const PRIMARY_ENDPOINT = eachOf(
   ofEntry(({ name = "", service = name }, { files, subject }) => {
     if (!files.canEditManifests) return undefined;
     const own = parseNamespacedName(withNamespace(service));
@@ -29,3 +29,7 @@ export const PRIMARY_ENDPOINT = fixOf(
     };
   }),
 );
+
+export const FIXES = defineFixes({
+  primaryEndpoint: { rank: RANK.setting, alternatives: PRIMARY_ENDPOINT },
+});
