@@ -84,6 +84,7 @@ const PRODUCT_LISTS: Readonly<Record<string, string>> = {
   "products/lists/description.ts": "base",
   "products/known-products.ts": "kube/read",
   "products/lists/profiles.ts": "scenario",
+  "products/lists/edits.ts": "remedies",
 };
 
 /** A product's file is part of the first layer whose list imports it, directly or not. The rules are those of a migration. */

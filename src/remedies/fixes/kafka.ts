@@ -7,7 +7,8 @@ import { setMembers } from "../workloads/remedy.ts";
 import { defineFixes, RANK } from "./fix.ts";
 import { BEFORE, scenarioOnlyStep } from "./manual-steps.ts";
 import { rewritten, values } from "./setting-text.ts";
-import { ofStore, resourceOf, type Store } from "./store.ts";
+import { resourceOf, type Store } from "./store.ts";
+import { ofStore } from "./stores/proposal.ts";
 
 const KAFKA = "Kafka.kafka.strimzi.io";
 const DEFAULT_FACTOR = "default.replication.factor";

@@ -15,8 +15,6 @@ import type { Change } from "./fix.ts";
 export const BEFORE = "Before you apply the files,";
 export const AFTER = "After you apply the files,";
 export const SCENARIO_ONLY = "The patch changes this only in the scenario.";
-/** Patroni's dynamic configuration in the text of its configuration file. The group is the indentation of its members. */
-export const PATRONI_DCS = /^ +dcs: *\n(?=( +)\w)/m;
 
 /**
  * By `Kind.group`. The sources are ValidateStatefulSetUpdate, ValidateJobSpecUpdate and ValidateStorageClassUpdate in
@@ -42,9 +40,17 @@ interface Update {
   readonly edits: readonly Edit[];
 }
 
-/** Returns the steps without which the edits do not reach a running cluster. `files` do not have the edits yet. */
-export function updateSteps(files: EditedFiles, edits: readonly Edit[]): string[] {
-  return [...deletionSteps(files, edits), ...updatesOf(files, edits).flatMap(restartOf)];
+/**
+ * Returns the steps without which the edits do not reach a running cluster. `files` do not have the edits yet.
+ * `isIgnoredOnRestart` selects the edits of a ConfigMap that a restart would not apply.
+ */
+export function updateSteps(
+  files: EditedFiles,
+  edits: readonly Edit[],
+  isIgnoredOnRestart: (edit: Edit) => boolean = () => false,
+): string[] {
+  const restarts = updatesOf(files, edits).flatMap((update) => restartOf(update, isIgnoredOnRestart));
+  return [...deletionSteps(files, edits), ...restarts];
 }
 
 /** Returns a step for each object whose update the API server refuses. */
@@ -59,11 +65,6 @@ export function scenarioOnlyStep(action: string): string {
 
 export function withManualSteps(change: Change | undefined, steps: readonly string[]): Change | undefined {
   return change && { ...change, manualSteps: [...(change.manualSteps ?? []), ...steps] };
-}
-
-/** Patroni reads that section only when it creates a cluster, so a restart does not apply it. */
-export function editsPatroniBootstrap(edit: Edit): boolean {
-  return edit.op === "set" && typeof edit.value === "string" && PATRONI_DCS.test(edit.value);
 }
 
 /** It leaves out the scenario and the objects that the edits create. */
@@ -94,9 +95,12 @@ function deletionOf({ type, name, manifest, edits }: Update): string[] {
   ];
 }
 
-function restartOf({ type, name, manifest, edits }: Update): string[] {
+function restartOf(
+  { type, name, manifest, edits }: Update,
+  isIgnoredOnRestart: (edit: Edit) => boolean,
+): string[] {
   if (type === "ConfigMap.")
-    return edits.every(editsPatroniBootstrap)
+    return edits.every(isIgnoredOnRestart)
       ? []
       : [`${AFTER} restart the pods that read ${name}, one at a time.`];
   const keepsPods =

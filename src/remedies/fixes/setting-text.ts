@@ -1,11 +1,8 @@
-/** Edits the variables, arguments and files in which scenario/applications/settings reads a store's settings. Secrets stay as they are. */
+/** Edits the variables, arguments and files from which a store's settings are read. Secrets stay as they are. */
 import { isMapping, mappingAt, valueAt } from "../../base/units/plain-data.ts";
-import { nameText } from "../../base/words.ts";
 import { type Edit, keyOfManifest, type WrittenObject } from "../manifests/edits.ts";
 import type { FixTarget } from "../manifests/targets.ts";
 import { itemsAt, setMembers } from "../workloads/remedy.ts";
-import { AFTER, PATRONI_DCS } from "./manual-steps.ts";
-import { resourceOf, type Store } from "./store.ts";
 
 /** It gets `NAME=text`, and returns undefined if that is not the place of the setting. */
 export type Rewrite = (text: string) => string | undefined;
@@ -92,57 +89,4 @@ export function withVariables(
     });
   }
   return undefined;
-}
-
-/** Sets Patroni's dynamic configuration, in an operator's resource or in `bootstrap.dcs`. */
-export function patroniEdits(
-  store: Store,
-  members: Readonly<Record<string, string | number | boolean>>,
-): Edit[] | undefined {
-  const zalando = resourceOf(store, "postgresql.acid.zalan.do");
-  if (zalando) return setMembers(zalando, ["spec", "patroni"], members);
-  const crunchy = resourceOf(store, "PostgresCluster.postgres-operator.crunchydata.com");
-  if (crunchy) {
-    // The operator overwrites these two.
-    const { ttl, loop_wait, ...dynamic } = members;
-    const timers = ttl ? { leaderLeaseDurationSeconds: ttl, syncPeriodSeconds: loop_wait } : {};
-    return [
-      ...setMembers(crunchy, ["spec", "patroni"], timers),
-      ...setMembers(crunchy, ["spec", "patroni", "dynamicConfiguration"], dynamic),
-    ];
-  }
-  if (store.application.profile !== "patroni") return undefined;
-  const withMembers = (text: string): string =>
-    Object.entries(members).reduceRight((one, [name, value]) => {
-      const line = new RegExp(`(?<=^ +${name}: +)\\S+`, "m");
-      return line.test(one)
-        ? one.replace(line, String(value))
-        : one.replace(PATRONI_DCS, `$&$1${name}: ${value}\n`);
-    }, text);
-  const lines = Object.entries(members).map(([name, value]) => `    ${name}: ${value}\n`);
-  const hasOwn = store.targets.some(({ workload, manifests }) =>
-    manifests.configuration
-      .settingsOf(workload)
-      .some(({ name }) => /^(SPILO|PATRONI)_CONFIGURATION$/.test(name)),
-  );
-  return (
-    rewritten(store.targets, (text) => (PATRONI_DCS.test(text) ? withMembers(text) : undefined)) ??
-    (hasOwn
-      ? undefined
-      : withVariables(store.targets, /spilo/, {
-          SPILO_CONFIGURATION: () => `bootstrap:\n  dcs:\n${lines.join("")}`,
-        }))
-  );
-}
-
-/** Patroni reads `bootstrap.dcs` only once, whereas an operator applies its resource. */
-export function patroniSteps(
-  { application, targets }: Store,
-  members: Readonly<Record<string, string | number | boolean>>,
-): string[] {
-  if (application.profile !== "patroni" || targets.some(({ manager }) => manager !== undefined)) return [];
-  const flags = Object.entries(members).map(([name, value]) => `-s ${name}=${value}`);
-  return [
-    `${AFTER} wait until the pods of ${nameText(application.name)} are Ready, and run "patronictl edit-config ${flags.join(" ")}" in one of them. A running Patroni cluster ignores bootstrap.dcs.`,
-  ];
 }

@@ -1,9 +1,6 @@
-/**
- * Changes a setting of a replicated application where the user has stated it. That is its manifests, and also the scenario's rule
- * if this overrides them. If the manifests do not show the setting, only the rule is changed, and a manual step says so.
- */
+/** A replicated application as a fix sees it, and the description of a change to one of its settings. */
 import { hasTrait } from "../../base/failures/failure-kinds.ts";
-import { isMapping, valueAt } from "../../base/units/plain-data.ts";
+import { valueAt } from "../../base/units/plain-data.ts";
 import { nameText } from "../../base/words.ts";
 import { type ApplicationModel, ROLES } from "../../cluster/applications/rules/model.ts";
 import { workloadSize } from "../../kube/rules/workload-kinds.ts";
@@ -13,10 +10,8 @@ import type { ApplicationSettings } from "../../scenario/schema/applications.ts"
 import type { Edit, WrittenObject } from "../manifests/edits.ts";
 import { applicationOf } from "../manifests/replication.ts";
 import type { FixTarget } from "../manifests/targets.ts";
-import type { Obstacle } from "../workloads/remedy.ts";
 import type { EditedFiles } from "./files.ts";
-import type { Change, Proposal, Situation } from "./fix.ts";
-import { scenarioOnlyStep, updateSteps, withManualSteps } from "./manual-steps.ts";
+import type { Change, Situation } from "./fix.ts";
 
 export interface Store {
   /** As it was simulated. The other fields have the earlier changes. */
@@ -43,29 +38,6 @@ export interface StoreChange {
   /** The manual steps that must precede the new setting, and those that must follow it. */
   readonly stepsBefore?: readonly string[];
   readonly stepsAfter?: readonly string[];
-}
-
-export function ofStore(
-  changeFor: (store: Store, situation: Situation) => StoreChange | Obstacle | undefined,
-): Proposal {
-  return (situation) => {
-    const { files, model, subject } = situation;
-    const application = model.applications?.find(
-      ({ name, members }) => name === subject || members.some(({ workload }) => workload === subject),
-    );
-    if (application === undefined) return undefined;
-    const store = storeIn(files, application);
-    const change = changeFor(store, situation);
-    if (change === undefined || "obstacle" in change) return change;
-    const { summary, topic, cost, edits, setting, stepsBefore = [], stepsAfter = [] } = change;
-    const steps = edits
-      ? updateSteps(files, edits)
-      : [scenarioOnlyStep(`Change ${setting} for ${nameText(subject)} in the same way`)];
-    return withManualSteps(
-      changeTo(subject, summary, [...(edits ?? []), ...ruleEdits(files, store, change)], cost, topic),
-      [...stepsBefore, ...steps, ...stepsAfter],
-    );
-  };
 }
 
 export function storeIn(files: EditedFiles, application: ApplicationModel): Store {
@@ -116,31 +88,6 @@ export function sparedCentres({ model, failures }: Situation) {
       (one) => !(one.kind === "centre" && one.centre === id) && !(one.kind === "site" && one.site === site),
     ),
   );
-}
-
-function ruleEdits(files: EditedFiles, { application, stated, targets }: Store, change: StoreChange): Edit[] {
-  const path = ruleOf(files, application);
-  const rule = files.field(path);
-  // A rule with `serves` replaces all that the manifests say, and one with a profile what an operator's resource says.
-  const isReplaced =
-    stated.serves !== undefined ||
-    (valueAt(rule, ["profile"]) !== undefined && targets.some(({ manager }) => manager !== undefined));
-  const decides = (...field: string[]): boolean =>
-    change.edits === undefined || isReplaced || valueAt(stated, field) !== undefined;
-  const edits = Object.entries(change.rule).flatMap(([key, value]) => {
-    if (key === "configuration" && isMapping(value))
-      return files.set(
-        [...path, key],
-        Object.fromEntries(Object.entries(value).filter(([name]) => decides(key, name))),
-      );
-    if (!decides(key)) return [];
-    return key === "replication" && isMapping(value)
-      ? files.set([...path, key], value)
-      : files.set(path, { [key]: value });
-  });
-  return rule === undefined && edits.length > 0
-    ? [...files.set(path, { of: application.name }), ...edits]
-    : edits;
 }
 
 /** Returns the path of the application's last rule, or that of a new one. */

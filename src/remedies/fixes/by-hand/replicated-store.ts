@@ -8,7 +8,6 @@
  * For example, the Deployment `db` runs the image postgres on one claim. It becomes a StatefulSet with the profile `patroni` and a
  * synchronous standby, and its Service selects the label that Patroni puts on the primary.
  */
-import { present } from "../../../base/assert.ts";
 import { valueAt } from "../../../base/units/plain-data.ts";
 import { nameText } from "../../../base/words.ts";
 import { cachesOf } from "../../../cluster/model/data.ts";
@@ -17,8 +16,6 @@ import { defaultClassOf } from "../../../kube/api/storage.ts";
 import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../../kube/api/well-known.ts";
 import type { Mapping } from "../../../kube/read/operators/manifest.ts";
 import { ASSUMED_PROVISIONER } from "../../../kube/read/storage.ts";
-import { CLOUDNATIVEPG } from "../../../products/cloudnativepg/profiles.ts";
-import { PATRONI } from "../../../products/patroni/profiles.ts";
 import { dataStoreKind, imageName } from "../../../scenario/applications/data-stores.ts";
 import { STANDALONE } from "../../../scenario/applications/single-stores.ts";
 import type { Edit, WrittenObject } from "../../manifests/edits.ts";
@@ -35,20 +32,10 @@ import { type Change, defineFixes, failuresBehind, type Proposal, RANK, type Sit
 import { takeoversForRestores } from "../runbooks/takeovers.ts";
 import { domainCount } from "../spread.ts";
 import { ruleOf, storeIn } from "../store.ts";
+import type { ReplicatedForm } from "../stores/product-edits.ts";
+import { editsOfProfile, REPLICATED_FORMS } from "../stores/products.ts";
 import { withKind } from "./other-kind.ts";
 import { claimOf, dataVolumesIn, newClass, onlyPodOf, POD_PATH, sizeOfVolume } from "./single-pod.ts";
-
-interface Product {
-  /** It matches a word in the name of the image. */
-  readonly image: RegExp;
-  readonly port: number;
-  readonly profile: string;
-  /** How it is replicated, after "3 members". */
-  readonly text: string;
-  /** What else must hold for the simulated failover, as a clause. */
-  readonly assumes: string;
-  readonly cost: string;
-}
 
 interface MemberClaim {
   readonly name: string;
@@ -60,50 +47,6 @@ const MEMBERS = 3;
 /** For a cluster whose manifests show no class that creates volumes. Each volume is in the zone of its member. */
 const MEMBER_CLASS = "member-disks";
 const NO_PROVISIONER = "kubernetes.io/no-provisioner";
-
-/** Each has the usual way to replicate it with an automatic failover. MySQL's own replication has none. */
-const PRODUCTS: readonly Product[] = [
-  {
-    image: /^(postgres(ql)?|postgis|pgvector|timescaledb)\d*$/,
-    port: 5432,
-    profile: PATRONI.name,
-    text: "Patroni members with a synchronous standby",
-    assumes: "its Service follows the primary",
-    cost: "Writes wait for a standby.",
-  },
-  {
-    image: /^(mysql|mariadb)\d*$/,
-    port: 3306,
-    profile: "galera",
-    text: "members of a Galera cluster",
-    assumes: "its tables use InnoDB",
-    cost: "Writes wait for all members.",
-  },
-  {
-    image: /^mongo(db)?\d*$/,
-    port: 27_017,
-    profile: "mongodb",
-    text: "members of a MongoDB replica set",
-    assumes: "its clients find the primary",
-    cost: "Writes wait for a majority.",
-  },
-  {
-    image: /^(redis|valkey)\d*$/,
-    port: 6379,
-    profile: "redis-sentinel",
-    text: "members with Sentinel",
-    assumes: "its clients ask Sentinel",
-    cost: "A failover of Redis loses the last writes.",
-  },
-  {
-    image: /^rabbitmq\d*$/,
-    port: 5672,
-    profile: "rabbitmq",
-    text: "members of a RabbitMQ cluster",
-    assumes: "it uses quorum queues",
-    cost: "Messages wait for a majority.",
-  },
-];
 
 export const FIXES = defineFixes({
   replicatedStore: {
@@ -126,11 +69,11 @@ function asReplicatedProduct(situation: Situation): ReturnType<Proposal> {
   if ("obstacle" in kindEdits) return kindEdits;
 
   const zones = domainCount(situation, LABEL_ZONE);
-  const isPostgres = product.profile === PATRONI.name;
+  const { growsWithStandby } = editsOfProfile(product.profile);
   const rule = {
     of: `statefulset/${target.name}`,
     profile: product.profile,
-    ...(isPostgres && { replication: { mode: synchronousMode(zones) } }),
+    ...(growsWithStandby && { replication: { mode: synchronousMode(zones) } }),
     ...(cachesOf(model).includes(subject) && { cache: true }),
   };
   const rules = itemsAt(files.with(kindEdits).field(["applications", "rules"]), []);
@@ -141,7 +84,7 @@ function asReplicatedProduct(situation: Situation): ReturnType<Proposal> {
     edits: [
       ...kindEdits,
       ...statefulSetEdits(situation, target, source),
-      ...(isPostgres ? primaryServiceEdits(target) : []),
+      ...(product.primaryLabel === undefined ? [] : primaryServiceEdits(target, product.primaryLabel)),
       ...files.set(["applications"], { rules: [...rules, rule] }),
     ],
     isWorkByHand: true,
@@ -170,9 +113,8 @@ function withMoreMembers(situation: Situation): Change | undefined {
 
   const zones = domainCount(situation, LABEL_ZONE);
   const hasStandby =
-    application.profile === PATRONI.name || application.profile === CLOUDNATIVEPG.name
-      ? storeIn(files, application).stated.replication?.mode === undefined
-      : false;
+    editsOfProfile(application.profile).growsWithStandby === true &&
+    storeIn(files, application).stated.replication?.mode === undefined;
   const rule = ruleOf(files, application);
   const of = nameText(subject);
   return {
@@ -199,14 +141,14 @@ function synchronousMode(zones: number): "sync" | "semiSync" {
 }
 
 /** A database in a sidecar cannot be replicated with its pod. */
-function productOf({ workload }: FixTarget): Product | undefined {
+function productOf({ workload }: FixTarget): ReplicatedForm | undefined {
   const containers = workload.template.spec.containers.slice(0, 1);
   if (dataStoreKind({ containers }) === undefined) return undefined;
   const words = containers.flatMap(({ image }) => imageName(image).split(/[-_]/));
   const ports = containers.flatMap((container) => container.ports.map(({ containerPort }) => containerPort));
   return (
-    PRODUCTS.find(({ image }) => words.some((word) => image.test(word))) ??
-    PRODUCTS.find(({ port }) => ports.includes(port))
+    REPLICATED_FORMS.find(({ image }) => words.some((word) => image.test(word))) ??
+    REPLICATED_FORMS.find(({ port }) => ports.includes(port))
   );
 }
 
@@ -268,9 +210,9 @@ function constraintsFor(situation: Situation, target: FixTarget): Mapping[] {
     .reduce<Mapping[]>((all, key) => withConstraint(target, all, key, "Honor", selectorOf(target)), []);
 }
 
-/** The clients of PostgreSQL do not look for the primary, so each Service selects its label. */
-function primaryServiceEdits({ workload, neighbours, manifests }: FixTarget): Edit[] {
-  const [key, value] = present(PATRONI.rule.primaryLabel?.[0], "Patroni labels its primary").split("=");
+/** For clients that do not look for the primary, each Service selects its label. */
+function primaryServiceEdits({ workload, neighbours, manifests }: FixTarget, primaryLabel: string): Edit[] {
+  const [key, value] = primaryLabel.split("=");
   return servicesOf(workload, neighbours).flatMap((service) => {
     const source = manifests.editable("", service);
     return source ? setMembers(source, ["spec", "selector"], { [String(key)]: value }) : [];

@@ -1,0 +1,48 @@
+/** How the fixes change the settings of MongoDB, of its clients and of the Community Operator's resource. */
+import { valueAt } from "../../base/units/plain-data.ts";
+import { resourceOf, type Store } from "../../remedies/fixes/store.ts";
+import type { ProductEdits, SettingChange } from "../../remedies/fixes/stores/product-edits.ts";
+import { setMembers } from "../../remedies/workloads/remedy.ts";
+
+const COMMUNITY_RESOURCE = "MongoDBCommunity.mongodbcommunity.mongodb.com";
+
+export const EDITS: ProductEdits = {
+  resources: { [COMMUNITY_RESOURCE]: { noArbiters } },
+  profiles: {
+    mongodb: {
+      // Its clients choose the write concern.
+      replication: () => undefined,
+      acknowledgement: {
+        setting: "w",
+        pattern: "(?<=[?&;])w|write_concern(?:\\W+w)?|mongo(?:db)?_w",
+        weak: /^[01]$/,
+        strong: "majority",
+      },
+    },
+  },
+  replicatedForm: {
+    image: /^mongo(db)?\d*$/,
+    port: 27_017,
+    precedence: 3,
+    profile: "mongodb",
+    text: "members of a MongoDB replica set",
+    assumes: "its clients find the primary",
+    cost: "Writes wait for a majority.",
+  },
+};
+
+function noArbiters(store: Store): SettingChange {
+  const resource = resourceOf(store, COMMUNITY_RESOURCE);
+  const [members, arbiters] = ["members", "arbiters"].map((key) =>
+    valueAt(resource?.manifest, ["spec", key]),
+  );
+  if (resource === undefined || typeof members !== "number" || typeof arbiters !== "number" || arbiters === 0)
+    return undefined;
+  return {
+    summary: `members ${members} -> ${members + arbiters}, arbiters ${arbiters} -> 0`,
+    cost: "Each new member stores and copies all data.",
+    edits: setMembers(resource, ["spec"], { members: members + arbiters, arbiters: 0 }),
+    rule: {},
+    setting: "members",
+  };
+}

@@ -1,0 +1,11 @@
+/** What the fixes cannot change in NATS. */
+import type { ProductEdits } from "../../remedies/fixes/stores/product-edits.ts";
+
+export const EDITS: ProductEdits = {
+  profiles: {
+    nats: {
+      // The timeout is between minElectionTimeoutDefault and maxElectionTimeoutDefault in server/raft.go.
+      fasterDetection: () => ({ obstacle: "NATS has no setting for its election timeout." }),
+    },
+  },
+};

@@ -1,0 +1,37 @@
+/** How the fixes change the settings of PostgreSQL itself. */
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { withVariables } from "../../remedies/fixes/setting-text.ts";
+import type { Store } from "../../remedies/fixes/store.ts";
+import type {
+  Acknowledgement,
+  ProductEdits,
+  Replication,
+  ReplicationChange,
+} from "../../remedies/fixes/stores/product-edits.ts";
+
+export const SYNCHRONOUS_COMMIT: Acknowledgement = {
+  setting: "synchronous_commit",
+  pattern: "synchronous_commit(?:_mode)?",
+  weak: /^(off|local|false|no|0)$/i,
+  strong: "on",
+};
+
+export const EDITS: ProductEdits = {
+  profiles: { "postgresql-replication": { replication: synchronousStandbys } },
+  // Many managers run PostgreSQL, and no other database has a setting of this name.
+  otherStores: { acknowledgement: SYNCHRONOUS_COMMIT },
+};
+
+/** PostgreSQL itself has no timeout for a synchronous standby. */
+export function synchronousStandbys(
+  { application, targets }: Store,
+  { mode, replicas }: Replication,
+): ReplicationChange | undefined {
+  if (mode === "semiSync") return undefined;
+  const primary = targets.filter(({ workload }) => subjectOf(workload) === application.name);
+  const edits = withVariables(primary, /bitnami.*postgresql/, {
+    POSTGRESQL_SYNCHRONOUS_COMMIT_MODE: () => "on",
+    POSTGRESQL_NUM_SYNCHRONOUS_REPLICAS: () => String(replicas),
+  });
+  return { setting: "synchronous_standby_names", edits };
+}

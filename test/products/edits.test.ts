@@ -1,0 +1,45 @@
+/** Checks the tables in which the products say how a fix writes a setting. A misspelt key would silently disable a fix. */
+import { expect, it } from "vitest";
+import { operatorId } from "../../src/kube/read/operators/operator.ts";
+import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
+import { EDITS_BY_PRODUCT } from "../../src/products/lists/edits.ts";
+import type { Store } from "../../src/remedies/fixes/store.ts";
+import { editsOf, REPLICATED_FORMS } from "../../src/remedies/fixes/stores/products.ts";
+import { BUILT_IN_PROFILES } from "../../src/scenario/applications/registry.ts";
+
+const PRODUCTS = Object.values(EDITS_BY_PRODUCT);
+
+it("edits are filed under profiles and resources that exist", () => {
+  const profiles = [
+    ...PRODUCTS.flatMap((product) => Object.keys(product.profiles ?? {})),
+    ...REPLICATED_FORMS.map(({ profile }) => profile),
+  ];
+  const resources = PRODUCTS.flatMap((product) => Object.keys(product.resources ?? {}));
+  expect(BUILT_IN_PROFILES.map(({ name }) => name)).toEqual(expect.arrayContaining(profiles));
+  expect(KNOWN_PRODUCTS.operators.map(operatorId)).toEqual(expect.arrayContaining(resources));
+});
+
+it.each(["profiles", "resources", "otherStores"] as const)(
+  "no two products have the same key in %s",
+  (table) => {
+    const keys = PRODUCTS.flatMap((product) => Object.keys(product[table] ?? {}));
+    expect(keys).toEqual([...new Set(keys)]);
+  },
+);
+
+it("no two replicated forms have the same precedence", () => {
+  expect(new Set(REPLICATED_FORMS.map(({ precedence }) => precedence)).size).toBe(REPLICATED_FORMS.length);
+});
+
+it("each setting is taken from the resource, or else from the profile, or else from the edits for other stores", () => {
+  const { resources, profiles, otherStores } = EDITS_BY_PRODUCT.patroni;
+  const store = {
+    application: { profile: "patroni" },
+    targets: [{ source: { key: "postgresql.acid.zalan.do/shop/db" } }],
+  } as unknown as Store;
+  expect(editsOf(store)).toMatchObject({
+    quorumCommit: resources?.["postgresql.acid.zalan.do"]?.quorumCommit,
+    acknowledgement: profiles?.patroni?.acknowledgement,
+    failsafe: otherStores?.failsafe,
+  });
+});
