@@ -181,6 +181,7 @@ const MAY_IMPORT_TYPES: Readonly<Record<string, readonly string[]>> = {
 const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   seedrandom: ["engine/random.ts"],
   "d3-array": [
+    "products",
     "outages/data-losses.ts",
     "report/summary/explanation.ts",
     "scenario/evidence/cloudnativepg-copies.ts",

@@ -47,9 +47,10 @@ describe("the manual", () => {
     const index = "docs/README.md";
     const linksOf = (page: string): string[] =>
       captures(readPage(page), /\]\(([^)#]+)/g).map((path) => posix.join(posix.dirname(page), path));
-    // Three references have an index of their own.
+    // These references have an index of their own.
     const parts = Object.entries({
       "check.md": "docs/rules/",
+      "built-in-models.md": "docs/products/",
       "scenario.md": "docs/reference/scenario-",
       "output-files.md": "docs/reference/output-",
     }).flatMap(([reference, prefix]) =>

@@ -2,6 +2,7 @@
  * Checks that the generated parts of docs/reference are up to date with the code. `npm run docs` regenerates
  * them.
  */
+
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { EXIT } from "../../src/app/cli/exit.ts";
@@ -20,7 +21,8 @@ import {
 import { withGenerated } from "../../tools/docs/markdown.ts";
 import { boundReference, metricReference } from "../../tools/docs/metric-reference.ts";
 import { OUTPUT_TABLES } from "../../tools/docs/output-reference.ts";
-import { proceduresReference } from "../../tools/docs/procedures.ts";
+import { presetProcedures } from "../../tools/docs/procedures.ts";
+import { PRODUCTS, productPage } from "../../tools/docs/products.ts";
 import {
   doubtsReference,
   simplificationsReference,
@@ -42,7 +44,7 @@ const PAGES: Record<string, () => Sections | Promise<Sections>> = {
   }),
   ...OUTPUT_TABLES,
   "built-in-models.md": builtInModelsReference,
-  "procedures.md": () => ({ procedures: proceduresReference() }),
+  "procedures.md": () => ({ procedures: presetProcedures() }),
   "simplifications.md": () => ({
     doubts: doubtsReference(),
     simplifications: simplificationsReference(),
@@ -70,6 +72,13 @@ describe("the reference", () => {
     expect(readdirSync("docs/rules").filter((page) => !rules.some((rule) => page === `${rule}.md`))).toEqual(
       [],
     );
+  });
+
+  it("has an up-to-date page for every product, and for no other", async () => {
+    for (const product of PRODUCTS)
+      await expect(productPage(product)).toMatchFileSnapshot(`../../docs/products/${product.name}.md`);
+    const pages = PRODUCTS.map(({ name }) => `${name}.md`);
+    expect(readdirSync("docs/products").filter((page) => !pages.includes(page))).toEqual([]);
   });
 
   it("lists nested commands and their options, but no hidden alias", async () => {

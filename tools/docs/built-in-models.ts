@@ -6,14 +6,14 @@ import { MILLISECOND } from "../../src/base/units/time.ts";
 import { CONTAINER_NETWORKS } from "../../src/cluster/container-network/rules/cni/registry.ts";
 import type { Convergence, Ipam } from "../../src/cluster/container-network/rules/cni/types.ts";
 import { type NodeRepair, type NodeUpgrade, PROVIDERS, type Timer } from "../../src/kube/providers/table.ts";
-import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 import { BUILT_IN_PROFILES } from "../../src/scenario/applications/registry.ts";
 import { CLOUD_PRODUCTS, type ProductCheck } from "../../src/scenario/cloud-products.ts";
 import { EXTERNAL_PRESETS } from "../../src/scenario/external/presets.ts";
 import { documentedJsonSchema } from "../../src/scenario/json-schema.ts";
-import { type ApplicationProfile, applicationProfile } from "../../src/scenario/schema/applications.ts";
+import { applicationProfile } from "../../src/scenario/schema/applications.ts";
 import { referenceOf, type Schema } from "./field-reference.ts";
-import { code, escaped, markdownTable } from "./markdown.ts";
+import { code, markdownTable, paragraph } from "./markdown.ts";
+import { productTable } from "./products.ts";
 
 /** Returns the Markdown tables, keyed by the name of the generated section of the page that each one fills. */
 export function builtInModelsReference(): Record<string, string> {
@@ -22,8 +22,8 @@ export function builtInModelsReference(): Record<string, string> {
     "load balancers": loadBalancerTable(),
     "managed databases": presetTable(),
     "container networks": containerNetworkTable(),
-    "custom resources": customResourceTable(),
-    profiles: profileTable(),
+    products: productTable(),
+    profiles: profileOrder(),
     "profile fields": profileFields(),
   };
 }
@@ -166,36 +166,8 @@ function ipamText(ipam: Ipam): string {
   }
 }
 
-function customResourceTable(): string {
-  const rows = KNOWN_PRODUCTS.operators.map(({ kind, group, assumes = "" }) => [
-    code(kind),
-    code(group),
-    escaped(assumes),
-  ]);
-  return markdownTable(["Kind", "API group", "Assumes that"], rows);
-}
-
-function profileTable(): string {
-  const rows = BUILT_IN_PROFILES.map(({ name, title, rule, mechanism, assumes = "" }) => [
-    code(name),
-    title,
-    ruleText(rule),
-    Object.entries(mechanism?.settings ?? {})
-      .map(([key, setting]) => code(`${key}: ${setting.default}`))
-      .join(", "),
-    escaped(assumes),
-  ]);
-  return markdownTable(
-    ["Profile", "Application", "Serving rule", "`configuration`, with defaults", "Assumes that"],
-    rows,
-  );
-}
-
-/** Gives the settings that decide when the application serves, without its timers. */
-function ruleText({ serves, election, quorum, tolerates, sharded }: ApplicationProfile["rule"]): string {
-  return Object.entries({ serves, election, quorum, tolerates, sharded })
-    .flatMap(([key, value]) => (value === undefined ? [] : code(`${key}: ${value}`)))
-    .join(", ");
+function profileOrder(): string {
+  return `${paragraph(`${BUILT_IN_PROFILES.map(({ name }) => code(name)).join(", ")}.`)}\n`;
 }
 
 /** The settings in `rule` and `overrides` are left out, because the Scenario reference has them. */

@@ -1,11 +1,8 @@
 /** Generates the list of the rules of `seatrial check`, and the page of each rule. */
 import { RULES, type RuleName } from "../../src/check/rules/list.ts";
 import { codeBlock } from "../../src/report/check/markdown.ts";
-import { wrapped } from "../../src/report/terminal/wrap.ts";
 import { remedyBlocks } from "./check-remedies.ts";
-import { code, markdownTable } from "./markdown.ts";
-
-const PAGE_WIDTH = 120;
+import { code, markdownTable, paragraph } from "./markdown.ts";
 
 export function ruleTable(): string {
   return markdownTable(
@@ -16,7 +13,6 @@ export function ruleTable(): string {
 
 export function rulePage(rule: RuleName): string {
   const { description, remedy, example } = RULES[rule].help;
-  const paragraph = (text: string): string => wrapped(text, PAGE_WIDTH).join("\n");
   const blocks = [
     `# ${rule}`,
     `<!-- Generated from src/check/rules/${rule}.ts by npm run docs. -->`,

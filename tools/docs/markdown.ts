@@ -1,10 +1,18 @@
 /** Helpers for the generated parts of the manual. */
 import { assert } from "../../src/base/assert.ts";
+import { wrapped } from "../../src/report/terminal/wrap.ts";
+
+const PAGE_WIDTH = 120;
 
 export function markdownTable(header: readonly string[], rows: readonly (readonly string[])[]): string {
   const line = (cells: readonly string[]): string =>
     `|${cells.map((cell) => (cell === "" ? " " : ` ${cell.replaceAll("|", "\\|")} `)).join("|")}|\n`;
   return `${line(header)}|${"---|".repeat(header.length)}\n${rows.map(line).join("")}`;
+}
+
+/** Breaks prose into lines, so that a change to it shows as a short diff. A list or a table keeps its lines. */
+export function paragraph(text: string): string {
+  return text.includes("\n") ? text : wrapped(text, PAGE_WIDTH).join("\n");
 }
 
 export function code(text: string): string {

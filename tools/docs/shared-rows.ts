@@ -1,6 +1,6 @@
 /**
- * Many commands have the same option, many objects the same field, and many products the same procedure. The first
- * table that has such a row prints it, and later tables name it and link to that table.
+ * Many commands have the same option, and many objects the same field. The first table that has such a row prints it,
+ * and later tables name it and link to that table.
  */
 
 export interface NamedRow {

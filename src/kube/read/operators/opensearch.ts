@@ -16,19 +16,19 @@ import {
 import type { Operator } from "./operator.ts";
 
 export const OPENSEARCH_CLUSTERS: readonly Operator[] = [
-  openSearch("opensearch.org", "opensearch.org"),
-  openSearch("opensearch.opster.io", "opster.io"),
+  openSearch("opensearch.org", "opensearch.org", 80),
+  openSearch("opensearch.opster.io", "opster.io", 85),
 ];
 
 /** The roles in the application of the pools with and without shards. */
 const DATA_ROLES = { manager: "member", other: "replica" };
 const OTHER_ROLES = { manager: "controller", other: "proxy" };
 
-function openSearch(group: string, labelPrefix: string): Operator {
+function openSearch(group: string, labelPrefix: string, rank: number): Operator {
   return {
     group,
     kind: "OpenSearchCluster",
-    rank: 80,
+    rank,
     fields: { text: ["component diskSize"], other: ["nodePools dashboards general pdb"] },
     expand({ name, spec }, context) {
       const cluster = { [`${labelPrefix}/opensearch-cluster`]: name };

@@ -1,0 +1,119 @@
+/** Generates the list of the products, and the page of each product from the files in its folder. */
+import type { CustomKinds, ProductObjects } from "../../src/kube/read/products.ts";
+import type { Description } from "../../src/products/description.ts";
+import { DESCRIPTION_BY_PRODUCT } from "../../src/products/lists/description.ts";
+import { OBJECTS_BY_PRODUCT } from "../../src/products/lists/objects.ts";
+import { PROFILES_BY_PRODUCT } from "../../src/products/lists/profiles.ts";
+import type { BuiltInProfile } from "../../src/scenario/applications/built-in-profile.ts";
+import { code, escaped, markdownTable, paragraph } from "./markdown.ts";
+import { procedureTable, sourceText } from "./procedures.ts";
+
+export interface Product extends Description {
+  /** Its folder in src/products, and its page in docs/products. */
+  readonly name: string;
+  readonly objects: ProductObjects;
+  readonly profiles: readonly BuiltInProfile[];
+}
+
+const OBJECTS: Readonly<Record<string, ProductObjects>> = OBJECTS_BY_PRODUCT;
+const PROFILES: Readonly<Record<string, readonly BuiltInProfile[]>> = PROFILES_BY_PRODUCT;
+
+export const PRODUCTS: readonly Product[] = Object.entries(DESCRIPTION_BY_PRODUCT).map(
+  ([name, description]) => ({
+    ...description,
+    name,
+    objects: OBJECTS[name] ?? {},
+    profiles: PROFILES[name] ?? [],
+  }),
+);
+
+export function productTable(): string {
+  const rows = PRODUCTS.map(({ name, title, category, summary, objects: { operators = [] }, profiles }) => [
+    `[${title}](../products/${name}.md)`,
+    category,
+    summary,
+    [...new Set(operators.map(({ kind }) => code(kind)))].join(", "),
+    profiles.map((profile) => code(profile.name)).join(", "),
+  ]);
+  return markdownTable(["Product", "Category", "What is simulated", "Custom resources", "Profiles"], rows);
+}
+
+export function productPage(product: Product): string {
+  const { name, title, summary, details = [], objects, profiles } = product;
+  const blocks = [
+    `# ${title}`,
+    `<!-- Generated from src/products/${name} by npm run docs. -->`,
+    `${summary}.`,
+    ...details.map(paragraph),
+    ...objectBlocks(objects),
+    ...profiles.flatMap(profileBlocks),
+    "## Sources",
+    sourcesOf(product)
+      .map((source) => `- ${sourceText(source)}`)
+      .join("\n"),
+    `Its [folder](../../src/products/${name}) has the details, and says which timers are estimates. See also\n[all products](../reference/built-in-models.md#products).`,
+  ];
+  return `${blocks.map((block) => block.trimEnd()).join("\n\n")}\n`;
+}
+
+function objectBlocks({ operators = [], kinds = [] }: ProductObjects): string[] {
+  const rows = [
+    ...operators.flatMap(({ kind, group, assumes, reads = [] }) => [
+      [
+        code(kind),
+        code(group),
+        `It is [simulated](../concepts/operators.md#custom-resources).${assumes ? ` This assumes that ${escaped(assumes)}.` : ""}`,
+      ],
+      ...reads.map((otherKind) => [code(otherKind), code(group), `It is read with the ${code(kind)}.`]),
+    ]),
+    ...kinds.flatMap((entry) => {
+      const treatment = treatmentOf(entry);
+      return treatment ? [[entry.kinds?.map(code).join(", ") ?? "All", code(entry.group), treatment]] : [];
+    }),
+  ];
+  return rows.length === 0
+    ? []
+    : ["## Custom resources", markdownTable(["Kind", "API group", "Treatment"], rows)];
+}
+
+function treatmentOf({ isHarmless, holdsSettings, effectOf, keptPaths }: CustomKinds): string | undefined {
+  if (holdsSettings) return "Its settings are read.";
+  if (effectOf) return "It is not simulated, and gets a warning if that can change a result.";
+  if (isHarmless) return keptPaths ? "Its settings are read." : "It cannot change a result.";
+  return undefined;
+}
+
+function profileBlocks({ name, title, rule, mechanism, assumes, procedures = [] }: BuiltInProfile): string[] {
+  const settings = Object.entries(mechanism?.settings ?? {}).map(([key, setting]) =>
+    code(`${key}: ${setting.default}`),
+  );
+  const sentences = [
+    `The [profile](../concepts/applications.md#profiles) for ${title} has the serving rule ${ruleText(rule)}.`,
+    ...(assumes ? [`It assumes that ${escaped(assumes)}.`] : []),
+    ...(settings.length > 0 ? [`Its \`configuration\` has these defaults: ${settings.join(", ")}.`] : []),
+    procedures.length > 0
+      ? "These are its [recovery procedures](../reference/procedures.md):"
+      : "It has no [recovery procedures](../reference/procedures.md).",
+  ];
+  return [
+    `## The profile ${code(name)}`,
+    sentences.join("\n"),
+    ...(procedures.length > 0 ? [procedureTable(procedures)] : []),
+  ];
+}
+
+/** Gives the settings that decide when the application serves, without its timers. */
+function ruleText({ serves, election, quorum, tolerates, sharded }: BuiltInProfile["rule"]): string {
+  return Object.entries({ serves, election, quorum, tolerates, sharded })
+    .flatMap(([key, value]) => (value === undefined ? [] : code(`${key}: ${value}`)))
+    .join(", ");
+}
+
+/** Those of the procedures are in their table. */
+export function sourcesOf({ sources = [], profiles }: Product): string[] {
+  const ofProfiles = profiles.flatMap((profile) => [
+    ...profile.sources,
+    ...(profile.settingRows ?? []).map(({ source }) => source),
+  ]);
+  return [...new Set([...sources, ...ofProfiles])];
+}
