@@ -85,6 +85,8 @@ const PRODUCT_LISTS: Readonly<Record<string, string>> = {
   "products/known-products.ts": "kube/read",
   "products/lists/profiles.ts": "scenario",
   "products/lists/edits.ts": "remedies",
+  "products/lists/advice.ts": "remedies",
+  "products/lists/fixes.ts": "remedies",
 };
 
 /** A product's file is part of the first layer whose list imports it, directly or not. The rules are those of a migration. */

@@ -3,11 +3,12 @@ import { globSync, readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 
 const FOLDER = "src/remedies/fixes";
+const OF_PRODUCTS = "src/products/*/fixes.ts";
 
 export const FIX_TABLE = `${FOLDER}/table.ts`;
 
 export function fixTable(root: string): string {
-  const modules = filesWithFixes(root).map((file) => {
+  const modules = definitionsIn(`${FOLDER}/**/*.ts`, root).map((file) => {
     const path = posix.relative(FOLDER, file);
     const variable = path
       .replace(/\.ts$/, "")
@@ -17,18 +18,26 @@ export function fixTable(root: string): string {
   return [
     `// Generated from the files in ${FOLDER} that export FIXES by npm run docs.`,
     "// biome-ignore-all assist/source/organizeImports: The generator sorts the paths by their characters.",
+    'import { FIXES_BY_PRODUCT } from "../../products/lists/fixes.ts";',
+    'import { mergedFixes } from "./fix.ts";',
     ...modules.map(({ path, variable }) => `import { FIXES as ${variable} } from "./${path}";`),
     "",
-    "export const FIXES = {",
-    ...modules.map(({ variable }) => `  ...${variable},`),
-    "};",
+    "export const FIXES = mergedFixes([",
+    ...modules.map(({ variable }) => `  ${variable},`),
+    "  ...Object.values(FIXES_BY_PRODUCT),",
+    "]);",
     "",
   ].join("\n");
 }
 
-/** The other files of the folder hold what the fixes share. */
+/** Returns the files that define fixes, with those of the products. */
 export function filesWithFixes(root: string): string[] {
-  return globSync(`${FOLDER}/**/*.ts`, { cwd: root })
+  return [`${FOLDER}/**/*.ts`, OF_PRODUCTS].flatMap((glob) => definitionsIn(glob, root));
+}
+
+/** The other files hold what the fixes share. */
+function definitionsIn(glob: string, root: string): string[] {
+  return globSync(glob, { cwd: root })
     .map((file) => file.replaceAll("\\", "/"))
     .filter(
       (file) => file !== FIX_TABLE && /^export const FIXES\b/m.test(readFileSync(join(root, file), "utf8")),

@@ -110,6 +110,14 @@ export function defineFixes<Name extends string>(fixes: Record<Name, Fix>): Read
   return fixes;
 }
 
+type NamesIn<Fixes> = Fixes extends unknown ? keyof Fixes : never;
+
+export function mergedFixes<Fixes extends object>(
+  files: readonly Fixes[],
+): Readonly<Record<NamesIn<Fixes>, Fix>> {
+  return Object.assign({}, ...files);
+}
+
 /** Returns the failure to which the cause is attributed, or else all those of the run. */
 export function failuresBehind({ failures, cause }: Situation): readonly FailureModel[] {
   const own = failures.filter(({ name }) => name === cause?.failure);

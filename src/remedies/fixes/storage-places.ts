@@ -1,18 +1,13 @@
-/** Fixes for where the users and the servers of replicated storage may run. */
-import { parseSubject } from "../../base/metrics/subject.ts";
-import { listText, nameText } from "../../base/words.ts";
+import { listText } from "../../base/words.ts";
 import { LABEL_ZONE } from "../../kube/api/well-known.ts";
 import { itemsAt, setMembers } from "../workloads/remedy.ts";
 import { defineFixes, type Proposal, RANK, type Situation } from "./fix.ts";
-import { scenarioOnlyStep, updateSteps, withManualSteps } from "./manual-steps.ts";
 import { changeTo } from "./store.ts";
-import { writtenClass } from "./volumes.ts";
 
 const REQUIRED = ["affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution"];
 
 export const FIXES = defineFixes({
   nearStorage: { rank: RANK.setting, alternatives: [[nearStorage]] },
-  anyServerNode: { rank: RANK.setting, alternatives: [[anyServerNode]] },
 });
 
 /** Keeps a workload out of the centres in which its storage has no replica. */
@@ -40,27 +35,4 @@ function nearStorage({ files, model, subject, cause }: Situation): ReturnType<Pr
   const edits = setMembers(source, path, { nodeSelectorTerms });
   const cost = "Its pods stay Pending if those zones are full.";
   return changeTo(subject, `nodeAffinity to ${listText(zones, zones.length)}`, edits, cost);
-}
-
-/** Lets Longhorn start the NFS server of a ReadWriteMany volume on any worker. */
-function anyServerNode(situation: Situation): ReturnType<Proposal> {
-  const { files, subject } = situation;
-  const source = writtenClass(situation, parseSubject(subject).name);
-  const inClass = source
-    ? [
-        ...setMembers(source, ["parameters"], { shareManagerNodeSelector: undefined }),
-        ...setMembers(source, [], { allowedTopologies: undefined }),
-      ]
-    : [];
-  const inScenario = files.set(["longhorn"], { shareManagerNodeSelector: undefined });
-  const cost = "The server can then run far from the pods that use it.";
-  return withManualSteps(
-    changeTo(subject, "its NFS servers may run on any worker", [...inClass, ...inScenario], cost),
-    [
-      ...updateSteps(files, inClass),
-      ...(inScenario.length > 0
-        ? [scenarioOnlyStep(`Remove the shareManagerNodeSelector of ${nameText(subject)}`)]
-        : []),
-    ],
-  );
 }

@@ -5,9 +5,10 @@ import type { CauseKindName } from "../../base/metrics/cause-kinds.ts";
 import { durationText } from "../../base/units/duration-text.ts";
 import { partitionRemedies } from "./partitions.ts";
 import { lostPods, protect, replicate, spareReplicas } from "./pods.ts";
+import { productAdvice } from "./products.ts";
 import { fix, notSimulated, type Remedies, unlessSet, type Words, worded } from "./remedy.ts";
 import { avoidNetwork, entryPointAdvice, keepLocal, retry, soonerMove } from "./requests.ts";
-import { longhornAdvice, storageAdvice } from "./storage.ts";
+import { storageAdvice } from "./storage.ts";
 
 const ONE_MORE_LOCATION = "run the application in one more location, which does not fail together with these";
 
@@ -61,12 +62,11 @@ export const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => Re
     fix("runbookStep", unlessSet(facts, "restoreTrafficTo", "add restoreTrafficTo to a runbook")),
     fix("automaticFailback", "use failback: automatic"),
   ],
-  entryPoint: ({ object, facts }) =>
-    facts.hasLostAllNodes ? nodesElsewhere() : entryPointAdvice(object, facts),
+  entryPoint: (words) => (words.facts.hasLostAllNodes ? nodesElsewhere() : entryPointAdvice(words)),
   ejected: () =>
     fix(
       "milderEjection",
-      "shorten the proxy's ejection time (fail_timeout in nginx), or let it tolerate more errors",
+      `shorten the proxy's ejection time (${productAdvice((product) => product.ejectionSetting).join(", ")}), or let it tolerate more errors`,
     ),
   deadTarget: ({ object }) => [
     fix("fasterChecks", `give ${object} faster health checks, and let clients retry on another address`),
@@ -167,8 +167,7 @@ export const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => Re
       "only a measurement can tell how long the smaller image takes (kubelet.imagePull)",
     ),
   ],
-  volume: ({ object, facts }) =>
-    longhornAdvice(facts.storeTrait, object) ??
+  volume: () =>
     fix("outOfService", "if a failed node holds the volume, taint it with node.kubernetes.io/out-of-service"),
   storageDown: ({ object, facts }) => (facts.storage ? storageAdvice(facts.storage, object) : ""),
   multiAttach: () =>

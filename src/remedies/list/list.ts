@@ -9,6 +9,7 @@ import type { Diagnosis, ExplainedWait, Root } from "../../outages/diagnosis/typ
 import { CAUSE_REMEDIES } from "./causes.ts";
 import { damageOutageRemedies } from "./damage.ts";
 import { externalAdvice } from "./external.ts";
+import { productAdvice } from "./products.ts";
 import type { RunCauses } from "./quorum.ts";
 import { fix, listed, type Need, needOf, type Remedies, textOf, type Words } from "./remedy.ts";
 import { replacementRemedies, soonerEviction } from "./replacements.ts";
@@ -43,7 +44,7 @@ export function needsFor(diagnosis: Diagnosed, causes: RunCauses = []): Need[] {
       .slice(0, -1)
       .toReversed()
       .flatMap((root) => needs(remediesOfRoot(root, words), root)),
-    ...(cause && chain.length > 0 ? needs(CAUSE_REMEDIES[cause.kind](words)) : []),
+    ...(cause && chain.length > 0 ? needs(remediesOfCause(cause.kind, words)) : []),
   ];
 }
 
@@ -69,7 +70,7 @@ function partsOf({ chain, cause, damage }: Diagnosed, words: Words): Remedies[] 
   const external = words.kind === "external" ? externalAdvice(cause?.facts ?? {}, words.object) : undefined;
   return [
     staysOnLostNode ? soonerEviction(words.object) : "",
-    external ?? (root ? remediesOfRoot(root, words) : cause ? CAUSE_REMEDIES[cause.kind](words) : ""),
+    external ?? (root ? remediesOfRoot(root, words) : cause ? remediesOfCause(cause.kind, words) : ""),
     cause && "fromUs" in cause && root?.kind !== "usersCutOff" ? leaveCluster(cause) : "",
     // These have no root. A step can lose writes, so it follows their other remedies.
     words.kind === "external" || storage || outage === "notRestored"
@@ -99,5 +100,11 @@ function remediesOfRoot<Kind extends Root["kind"]>(
   words: Words,
 ): Remedies {
   const kind: Kind = root.kind;
-  return ROOT_REMEDIES[kind](root, words);
+  const [ofProduct] = productAdvice((product) => product.roots?.[kind]?.(root, words));
+  return ofProduct ?? ROOT_REMEDIES[kind](root, words);
+}
+
+function remediesOfCause(kind: Cause["kind"], words: Words): Remedies {
+  const [ofProduct] = productAdvice((product) => product.causes?.[kind]?.(words));
+  return ofProduct ?? CAUSE_REMEDIES[kind](words);
 }

@@ -10,6 +10,7 @@ import type { DataStorage } from "../../cluster/applications/rules/model.ts";
 import type { DiagnosedRun } from "../../outages/diagnosis/types.ts";
 import type { StoreTraits, SyncStore } from "../../outages/store-traits.ts";
 import { damageLossRemedies, worstDamage } from "./damage.ts";
+import { productAdvice } from "./products.ts";
 import { quorumAdvice } from "./quorum.ts";
 import { fix, notSimulated, type Remedies, textOf, worded } from "./remedy.ts";
 
@@ -78,7 +79,7 @@ export function lossOf(of: string, isTotal: boolean, run: DiagnosedRun, stores: 
       worded(
         `${storage === "volume" ? "Keep" : `${CLAIM}, and`} a replica where this failure does not reach.`,
         [
-          storage === "volume" ? fix("longhornReplicas") : fix("claim"),
+          storage === "volume" ? productAdvice((product) => product.moreVolumeCopies) : fix("claim"),
           fix("replicas"),
           fix("replicatedStore"),
           fix("spanningStorage"),

@@ -2,10 +2,10 @@
 import type { CpuShortage } from "../../base/metrics/cause-facts.ts";
 import { formatQuantity, fromMilli } from "../../base/units/quantity.ts";
 import { budgetText, nameText, subjectText } from "../../base/words.ts";
+import { productAdvice } from "./products.ts";
 import type { RunCauses } from "./quorum.ts";
 import { fix, type Remedies, type Remedy, textOf, type Words, worded } from "./remedy.ts";
 import { retry } from "./requests.ts";
-import { longhornAdvice } from "./storage.ts";
 
 export const SPREAD = "topologySpreadConstraints";
 
@@ -59,7 +59,7 @@ export function secondReplica(words: Words): Remedies {
     return [fix("unpin", `let ${words.object} run on more nodes`), fix("nodes")];
   if (words.kind === "pod")
     return fix("ownedPod", `replace ${words.object} with a Deployment of at least 2 replicas`);
-  const release = longhornAdvice(words.facts.storeTrait, words.object);
+  const [release] = productAdvice((product) => product.releaseVolume?.(words));
   if (release && (words.facts.holdsData || words.kind === "statefulset"))
     return [release, fix("replicatedStore")];
   if (words.facts.holdsData)

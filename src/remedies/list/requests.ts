@@ -4,7 +4,8 @@ import type { CauseRow } from "../../base/metrics/causes.ts";
 import { secondsText } from "../../base/units/duration-text.ts";
 import { MINUTE, SECOND } from "../../base/units/time.ts";
 import type { Root } from "../../outages/diagnosis/types.ts";
-import { type FixName, fix, type Remedies, unlessSet, type Words, worded } from "./remedy.ts";
+import { productAdvice } from "./products.ts";
+import { type FixName, fix, type Remedies, textOf, unlessSet, type Words, worded } from "./remedy.ts";
 
 /** A health check of the Service moves the users in about this time, so it does not help with a shorter outage. */
 const FAILOVER_US = 2 * MINUTE;
@@ -25,29 +26,29 @@ export function soonerMove(text: string): Remedies {
   return [fix("shorterTtl", text), fix("fasterChecks")];
 }
 
-export function entryPointAdvice(object: string, facts: CauseFacts): Remedies {
+export function entryPointAdvice(words: Words): Remedies {
+  const { object, facts } = words;
+  const moreHosts = productAdvice((product) => product.moreEntryHosts?.(words));
   const lacksHost = !facts.hasSeveralHosts || facts.hasLostAllHosts;
   const fixes = [
-    facts.lostAnnouncers !== undefined ? fix("allAnnouncers") : [],
+    moreHosts,
     lacksHost ? fix("entryPlaces") : [],
     facts.uncheckedKind ? fix("healthChecks") : [],
     fix("fasterChecks"),
     fix("fasterTakeover"),
     fix("shorterTtl"),
   ];
-  return worded(entryPointText(object, facts), fixes);
+  return worded(textOf(moreHosts) || entryPointText(object, facts), fixes);
 }
 
 function entryPointText(object: string, facts: CauseFacts): string {
-  if (facts.lostAnnouncers !== undefined)
-    return `let ${facts.lostAnnouncers} select nodes in more failure domains`;
   if (facts.uncheckedKind === "nodePort")
     return `replace ${object} with a load balancer whose health checks remove dead nodes`;
   if (!facts.hasSeveralHosts)
     return `give ${object} redundant hosts, and health checks that remove dead targets quickly`;
   if (facts.hasLostAllHosts)
     return `give ${object} a host in another failure domain, because this failure took all of its hosts`;
-  if (facts.uncheckedKind === "nginx") return `give ${object} active health checks that remove dead nodes`;
+  if (facts.uncheckedKind !== undefined) return `give ${object} active health checks that remove dead nodes`;
   return facts.failsOverBy === "lease"
     ? `keep the API and etcd's quorum available, because ${object} needs a Lease; with them, a shorter Lease moves it sooner`
     : `make ${object} fail over sooner, with ${fasterFailover(facts)}, and keep its hosts from failing together`;

@@ -1,5 +1,4 @@
 /** What to change if replicated storage fails. */
-import type { StoreTrait } from "../../base/metrics/cause-facts.ts";
 import type { StorageFault } from "../../base/metrics/storage-faults.ts";
 import { nameText } from "../../base/words.ts";
 import type { Binding } from "../../outages/diagnosis/binding.ts";
@@ -38,11 +37,6 @@ export function storageAdvice({ of, reason, witnessIn }: StorageFault, workload:
       "nearStorage",
       `run ${workload} where ${storage} has a usable replica, by node affinity or a runbook; Kubernetes moves no pod for its storage`,
     ),
-    serverFailover: fix(
-      "longhornFailover",
-      "set Longhorn's rwx-volume-fast-failover to true, and restart the volume's pods",
-      of,
-    ),
     fastServerFailover: fix(
       "spanningStorage",
       `keep the shared files of ${workload} in an object store, or on a file system with several servers`,
@@ -51,36 +45,11 @@ export function storageAdvice({ of, reason, witnessIn }: StorageFault, workload:
       "spanningStorage",
       `keep the shared files of ${workload} in an object store, or send no requests to pods that are cut off; Kubernetes moves no pod for its storage`,
     ),
-    noServerNode: fix(
-      "anyServerNode",
-      `let the shareManagerNodeSelector and allowedTopologies of ${storage} allow nodes that this failure spares`,
-      of,
-    ),
+    // Only the product knows the settings of its server (product-advice.ts).
+    serverFailover: "",
+    noServerNode: "",
   };
   return advice[reason];
-}
-
-/** Returns how to get a volume of Longhorn off a lost node sooner, or undefined for any other. */
-export function longhornAdvice(trait: StoreTrait | undefined, workload: string): Remedies | undefined {
-  if (trait === "singleReplica")
-    return fix(
-      "longhornReplicas",
-      `give the volume of ${workload} at least 2 replicas (numberOfReplicas, without dataLocality: strict-local)`,
-    );
-  if (trait === "longhornVolume")
-    return [
-      fix(
-        "longhornRelease",
-        `release the volume of ${workload} from a lost node, with Longhorn's node-down-pod-deletion-policy: delete-both-statefulset-and-deployment-pod or the step outOfService`,
-      ),
-      fix("outOfService"),
-    ];
-  return trait === "releasedVolume"
-    ? fix(
-        "tolerations",
-        `lower the tolerationSeconds of ${workload} for unreachable nodes, after which Longhorn releases its volume; only replication with failover is faster`,
-      )
-    : undefined;
 }
 
 /** The advice for Pending pods has its words. */

@@ -1,0 +1,30 @@
+/**
+ * The form of src/products/NAME/advice.ts, in which a product words the remedies that exist only for it. They can name the
+ * product's own fixes (src/products/NAME/fixes.ts) as well as the generic ones. Reports load this file, so it must not import a fix.
+ *
+ * Every product is asked about every diagnosis. An entry recognises its product by the facts, and returns undefined otherwise.
+ * For example, a storage system answers the cause `volume` only if the facts say that its own volume stayed on the lost node.
+ */
+import type { CauseKindName } from "../../base/metrics/cause-kinds.ts";
+import type { Root } from "../../outages/diagnosis/types.ts";
+import type { Remedies, Words } from "./remedy.ts";
+
+export interface ProductAdvice {
+  /** An answer replaces the entry of causes.ts. */
+  readonly causes?: Partial<Record<CauseKindName, (words: Words) => Remedies | undefined>>;
+  /** An answer replaces the entry of roots.ts. */
+  readonly roots?: {
+    readonly [Kind in Root["kind"]]?: (
+      root: Root & { readonly kind: Kind },
+      words: Words,
+    ) => Remedies | undefined;
+  };
+  /** How the only pod of a workload gets its volume off a lost node sooner. */
+  releaseVolume?(words: Words): Remedies | undefined;
+  /** The fixes that give a volume more copies. They have no words, and are tried if a store has lost its only volume. */
+  readonly moreVolumeCopies?: Remedies;
+  /** How an entry point gets more of the hosts that it could use. Its words stand for all remedies of the entry point. */
+  moreEntryHosts?(words: Words): Remedies | undefined;
+  /** Where a user finds the time for which this proxy ejects a backend, as a phrase. */
+  readonly ejectionSetting?: string;
+}
