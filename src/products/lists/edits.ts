@@ -2,10 +2,13 @@
 import { EDITS as cloudnativepg } from "../cloudnativepg/edits.ts";
 import { EDITS as consul } from "../consul/edits.ts";
 import { EDITS as galera } from "../galera/edits.ts";
+import { EDITS as istio } from "../istio/edits.ts";
 import { EDITS as kafka } from "../kafka/edits.ts";
+import { EDITS as metallb } from "../metallb/edits.ts";
 import { EDITS as mongodb } from "../mongodb/edits.ts";
 import { EDITS as mysql } from "../mysql/edits.ts";
 import { EDITS as nats } from "../nats/edits.ts";
+import { EDITS as nginx } from "../nginx/edits.ts";
 import { EDITS as patroni } from "../patroni/edits.ts";
 import { EDITS as postgresql } from "../postgresql/edits.ts";
 import { EDITS as rabbitmq } from "../rabbitmq/edits.ts";
@@ -17,10 +20,13 @@ export const EDITS_BY_PRODUCT = {
   cloudnativepg,
   consul,
   galera,
+  istio,
   kafka,
+  metallb,
   mongodb,
   mysql,
   nats,
+  nginx,
   patroni,
   postgresql,
   rabbitmq,

@@ -1,4 +1,5 @@
 /** Remedies that make the entry points move users sooner. Each is a ladder, from the mildest value to the shortest usual one. */
+
 import { durationText } from "../../base/units/duration-text.ts";
 import { valueAt } from "../../base/units/plain-data.ts";
 import { formatDuration, type Micros, SECOND } from "../../base/units/time.ts";
@@ -17,11 +18,12 @@ import { ENTRY_POINT_DEFAULTS, NETWORK_DEFAULTS } from "../../scenario/defaults.
 import { EXTERNAL_DNS_PREFIXES } from "../../scenario/evidence/external-dns.ts";
 import { timerUs } from "../../scenario/evidence/manifests.ts";
 import { durationUs, variateUs } from "../../scenario/scalars.ts";
-import { type Edit, keyOfManifest } from "../manifests/edits.ts";
+import type { Edit } from "../manifests/edits.ts";
 import { itemsAt, setMembers } from "../workloads/remedy.ts";
 import { annotate, annotationsOf, cloudFront, statedEntry, writtenObjects } from "./entry-settings.ts";
 import type { EditedFiles } from "./files.ts";
 import { type Change, defineFixes, eachOf, type Proposal, RANK, type Situation } from "./fix.ts";
+import { TRAFFIC_EDITS } from "./stores/products.ts";
 
 type Check = Partial<Record<"every" | "timeout" | "failures", number>>;
 
@@ -250,35 +252,18 @@ function fasterCloudChecks(situation: Situation, entry: CloudLoadBalancerModel):
   return checkChange(entry.name, old, CLOUD_CHECKS[entry.provider], edits, isAnnotated ? undefined : where);
 }
 
-/** MetalLB uses BFD only for the peers that name a profile. */
 function withBfd(files: EditedFiles, name: string): Change | undefined {
   const { path, stated } = statedEntry(files, name);
   if (stated.bfd !== undefined) return undefined;
-  const peers = writtenObjects(files).filter(
-    ({ manifest }) =>
-      stated.nodes && manifest.kind === "BGPPeer" && !valueAt(manifest, ["spec", "bfdProfile"]),
-  );
-  const profiles = peers.slice(0, 1).map(({ key, manifest: peer }): Edit => {
-    const metadata = { name: `${name}-bfd`, namespace: valueAt(peer, ["metadata", "namespace"]) };
-    const manifest = {
-      apiVersion: "metallb.io/v1beta1",
-      kind: "BFDProfile",
-      metadata,
-      spec: { detectMultiplier: 3 },
-    };
-    return { op: "create", object: keyOfManifest(manifest), manifest, beside: key };
-  });
-  const uses = peers.flatMap((peer) => setMembers(peer, ["spec"], { bfdProfile: `${name}-bfd` }));
+  const [onNodes] = stated.nodes ? TRAFFIC_EDITS.flatMap((product) => product.bfd?.(files, name) ?? []) : [];
+  const requirements = TRAFFIC_EDITS.flatMap(({ bfdRequirement }) => bfdRequirement ?? []);
+  const byHand = [`Enable BFD on the hosts of ${name} and on their routers.`, ...requirements].join(" ");
   return {
     of: name,
     summary: "bfd off -> on",
-    edits: [...files.set(path, { bfd: {} }), ...profiles, ...uses],
+    edits: [...files.set(path, { bfd: {} }), ...(onNodes?.edits ?? [])],
     caveats: ["BFD also gives up a host after a short glitch."],
-    manualSteps: [
-      peers.length > 0
-        ? `Run MetalLB in its FRR mode, and enable BFD on the routers that are the peers of ${name}.`
-        : `Enable BFD on the hosts of ${name} and on their routers. MetalLB needs its FRR mode for that.`,
-    ],
+    manualSteps: [onNodes?.step ?? byHand],
   };
 }
 

@@ -1,25 +1,23 @@
 /** Changes to the load balancers and DNS names in front of the cluster. Most are made on devices that no manifest describes. */
-import { parseSubject, qualifiedName } from "../../../base/metrics/subject.ts";
+
+import { qualifiedName } from "../../../base/metrics/subject.ts";
 import { durationText } from "../../../base/units/duration-text.ts";
-import { valueAt } from "../../../base/units/plain-data.ts";
 import { SECOND } from "../../../base/units/time.ts";
 import { listText } from "../../../base/words.ts";
 import type { EntryPointModel } from "../../../cluster/entry-points/rules/model.ts";
 import type { Mapping } from "../../../kube/read/operators/manifest.ts";
 import { ENTRY_POINT_DEFAULTS } from "../../../scenario/defaults.ts";
-import { timerUs } from "../../../scenario/evidence/manifests.ts";
 import { durationUs, ratePerSecond } from "../../../scenario/scalars.ts";
-import { itemsAt, setMembers } from "../../workloads/remedy.ts";
-import { cloudFront, statedEntry, writtenObjects } from "../entry-settings.ts";
+import { itemsAt } from "../../workloads/remedy.ts";
+import { cloudFront, statedEntry } from "../entry-settings.ts";
 import { type Change, defineFixes, eachOf, type Proposal, RANK, type Situation } from "../fix.ts";
 import { sparedCentres } from "../store.ts";
+import { TRAFFIC_EDITS } from "../stores/products.ts";
 
 const ENTRY_POINTS = ["network", "entryPoints"];
 const UNPRICED = "The price leaves out these hosts.";
 const GLITCHES = "A short glitch then moves the address too.";
 const BROKEN_BACKEND = "A broken backend then gets more requests.";
-/** Istio's default for `baseEjectionTime`. */
-const MESH_EJECTION = "30s";
 const CAPACITY_FACTORS = [1.5, 2, 4] as const;
 const EJECTION_SECONDS = [10, 2] as const;
 /** The default of Envoy's outlier detection. */
@@ -31,12 +29,13 @@ const HEALTH_CHECKS = eachOf(
     const { path, stated } = statedEntry(files, entry.name);
     const { every, failures } = ENTRY_POINT_DEFAULTS.check;
     const assumes = `it drops a node after ${failures} failed checks, ${every} apart`;
-    if (stated.kind === "nginx")
+    const [replacement] = TRAFFIC_EDITS.flatMap((product) => product.activeChecks?.(stated) ?? []);
+    if (replacement !== undefined)
       return {
-        summary: "active health checks, as with HAProxy",
+        summary: replacement.summary,
         edits: files.set(path, { kind: "loadBalancer", ejection: undefined, connectTimeout: undefined }),
         assumes,
-        caveats: ["Open-source nginx has no active health checks, so this needs another product."],
+        caveats: replacement.caveats,
       };
     if (stated.kind !== "nodePort" || entry.kind !== "nodePort") return undefined;
     const centres = model.topology.centres.filter(
@@ -206,25 +205,11 @@ export const FIXES = defineFixes({
 });
 
 function shorterMeshEjection(seconds: number): Proposal {
-  const path = ["spec", "trafficPolicy", "outlierDetection"];
   return ({ files, subject }) => {
-    const { namespace, name } = parseSubject(subject);
-    const rule = writtenObjects(files).find(({ manifest }) => {
-      const ownNamespace = valueAt(manifest, ["metadata", "namespace"]) ?? "default";
-      const [service, hostNamespace = ownNamespace] = String(valueAt(manifest, ["spec", "host"])).split(".");
-      const isForService = service === name && hostNamespace === namespace;
-      return manifest.kind === "DestinationRule" && isForService && valueAt(manifest, path) !== undefined;
-    });
-    if (rule === undefined) return undefined;
-    const old = valueAt(rule.manifest, [...path, "baseEjectionTime"]) ?? MESH_EJECTION;
-    if (timerUs(String(old)) <= seconds * SECOND) return undefined;
-    return {
-      of: `DestinationRule ${valueAt(rule.manifest, ["metadata", "name"])}`,
-      summary: `baseEjectionTime: ${seconds}s`,
-      topic: "baseEjectionTime",
-      edits: setMembers(rule, path, { baseEjectionTime: `${seconds}s` }),
-      caveats: [BROKEN_BACKEND],
-    };
+    const [change] = TRAFFIC_EDITS.flatMap(
+      (product) => product.ejectionTime?.(files, subject, seconds) ?? [],
+    );
+    return change && { ...change, caveats: [BROKEN_BACKEND] };
   };
 }
 

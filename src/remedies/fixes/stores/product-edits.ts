@@ -11,6 +11,7 @@ import type { ApplicationModel } from "../../../cluster/applications/rules/model
 import type { Edit, WrittenObject } from "../../manifests/edits.ts";
 import type { FixTarget } from "../../manifests/targets.ts";
 import type { Obstacle } from "../../workloads/remedy.ts";
+import type { TrafficEdits } from "../requests/traffic-edits.ts";
 import type { Store, StoreChange } from "../store.ts";
 
 /** Each setting of a store is looked up by its custom resource, then by its profile, and last in `otherStores`. */
@@ -22,6 +23,7 @@ export interface ProductEdits {
   /** For a store whose own product does not have the setting, or is not known. Only one product may supply each setting. */
   readonly otherStores?: StoreEdits;
   readonly replicatedForm?: ReplicatedForm;
+  readonly traffic?: TrafficEdits;
   /** Whether a restart of the pods would not apply this edit of a ConfigMap. The change must then have a step that does. */
   ignoresOnRestart?(edit: Edit): boolean;
 }

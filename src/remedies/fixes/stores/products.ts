@@ -13,6 +13,8 @@ export const REPLICATED_FORMS: readonly ReplicatedForm[] = PRODUCTS.flatMap(
   ({ replicatedForm }) => replicatedForm ?? [],
 ).sort((a, b) => a.precedence - b.precedence);
 
+export const TRAFFIC_EDITS = PRODUCTS.flatMap(({ traffic }) => traffic ?? []);
+
 /** For each setting, the store's custom resource overrides its profile. */
 export function editsOf({ application, targets }: Store): StoreEdits {
   return Object.assign(
