@@ -20,6 +20,15 @@ export const EDITS: ProductEdits = {
       },
     },
   },
+  corrections: [
+    {
+      setting: /^priority=0 for /,
+      summary: "give its secondaries a priority above 0",
+      step: "Give each member that may become the primary a priority above 0. The highest priority is still preferred.",
+      cost: "The primary can then move to those members. A hidden or delayed member must keep priority 0.",
+      assumes: "every member can become the primary",
+    },
+  ],
   replicatedForm: {
     image: /^mongo(db)?\d*$/,
     port: 27_017,

@@ -20,6 +20,15 @@ export const EDITS: ProductEdits = {
   profiles: { "postgresql-replication": { replication: synchronousStandbys } },
   // Many managers run PostgreSQL, and no other database has a setting of this name.
   otherStores: { acknowledgement: SYNCHRONOUS_COMMIT },
+  corrections: [
+    {
+      setting: /^synchronous_commit=/,
+      summary: "set synchronous_commit to on",
+      step: "Set synchronous_commit to on for the server, its roles and its clients.",
+      cost: "Writes then wait for the disk and for any synchronous standby.",
+      assumes: "no session overrides it",
+    },
+  ],
 };
 
 /** PostgreSQL itself has no timeout for a synchronous standby. */

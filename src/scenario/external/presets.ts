@@ -30,6 +30,8 @@ export interface ExternalPreset {
   readonly sharesVolume?: true;
   /** Set if the provider offers a standby only there. */
   readonly standbyIn?: StandbyRegion;
+  /** Another preset of the provider that runs the same databases with a shorter failover. `assumes` is a clause. */
+  readonly faster?: { readonly preset: string; readonly assumes: string };
   readonly procedures: readonly ProcedureRow[];
   readonly source: string;
 }
@@ -44,6 +46,7 @@ export const EXTERNAL_PRESETS: Readonly<Record<string, ExternalPreset>> = {
     title: "an RDS Multi-AZ instance",
     failover: ["60s", "120s"],
     dnsTtl: "5s",
+    faster: { preset: "rds-multi-az-cluster", assumes: "it runs MySQL or PostgreSQL" },
     procedures: RDS_INSTANCE_PROCEDURES,
     source: `${AWS}/UserGuide/Concepts.MultiAZ.Failover.html`,
   },

@@ -2,10 +2,12 @@
  * Shortens a failover or a replication lag that the scenario states. These are measured values and no settings, so each change is
  * work by hand. Its result says which value would be enough.
  */
+import { present } from "../../../base/assert.ts";
 import { durationText } from "../../../base/units/duration-text.ts";
 import { nameText } from "../../../base/words.ts";
 import { mean } from "../../../engine/variates.ts";
 import type { YamlPath } from "../../../kube/read/yaml-document.ts";
+import { EXTERNAL_PRESETS } from "../../../scenario/external/presets.ts";
 import { durationUs } from "../../../scenario/scalars.ts";
 import { itemOf } from "../data.ts";
 import { type Change, defineFixes, eachOf, type Proposal, RANK, type Situation } from "../fix.ts";
@@ -25,25 +27,25 @@ export const FIXES = defineFixes({
   shorterLag: { rank: RANK.setting, alternatives: eachOf(...LAGS.map(shorterLag)) },
 });
 
-/** The only provider among the presets that has a faster product for the same engines. */
 function fasterProduct(
   { path, preset, centres = [], standby, failover }: PlacedEntry,
-  situation: Situation,
+  { files, model, subject }: Situation,
 ): Change | undefined {
-  const { files, model, subject } = situation;
+  const faster = EXTERNAL_PRESETS[preset ?? ""]?.faster;
+  if (faster === undefined || standby !== undefined || failover !== undefined) return undefined;
+  const { title, zoneCount } = present(EXTERNAL_PRESETS[faster.preset], "the faster preset exists");
   const site = model.topology.centres.find(({ name }) => name === centres[0])?.site;
   const others = model.topology.centres.flatMap((centre) => (centre.site === site ? centre.name : []));
-  const all = [...new Set([...centres, ...others])].slice(0, 3);
-  if (preset !== "rds-multi-az" || standby !== undefined || failover !== undefined || all.length < 3)
-    return undefined;
+  const all = [...new Set([...centres, ...others])].slice(0, zoneCount);
+  if (all.length < zoneCount) return undefined;
   return {
     of: nameText(subject),
-    summary: "move it to an RDS Multi-AZ cluster",
+    summary: `move it to ${title}`,
     topic: "failover",
-    edits: files.set(path, { preset: "rds-multi-az-cluster", centres: all }),
+    edits: files.set(path, { preset: faster.preset, centres: all }),
     isWorkByHand: true,
-    assumes: "it runs MySQL or PostgreSQL",
-    caveats: ["The cluster runs 3 instances, which is not priced."],
+    assumes: faster.assumes,
+    caveats: [`The cluster runs ${zoneCount} instances, which is not priced.`],
   };
 }
 

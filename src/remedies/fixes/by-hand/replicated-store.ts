@@ -17,7 +17,6 @@ import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../../kube/api/well
 import type { Mapping } from "../../../kube/read/operators/manifest.ts";
 import { ASSUMED_PROVISIONER } from "../../../kube/read/storage.ts";
 import { dataStoreKind, imageName } from "../../../scenario/applications/data-stores.ts";
-import { STANDALONE } from "../../../scenario/applications/single-stores.ts";
 import type { Edit, WrittenObject } from "../../manifests/edits.ts";
 import {
   applicationOf,
@@ -106,8 +105,10 @@ function withMoreMembers(situation: Situation): Change | undefined {
   const { target, source } = onlyPodOf(situation) ?? {};
   const application = model.applications?.find(({ name }) => name === subject);
   if (target === undefined || source === undefined || application?.members.length !== 1) return undefined;
-  const title = applicationOf(target)?.profile?.title;
-  if (title === undefined || application.profile === STANDALONE.name) return undefined;
+  const profile = applicationOf(target)?.profile;
+  // A database without a profile is simulated with a stand-in, which the files do not show.
+  if (profile?.title === undefined || profile.name !== application.profile) return undefined;
+  const { title } = profile;
   if (votersOf(target) !== undefined || !hasClaimTemplate(target) || whyVolumeIsExclusive(target))
     return undefined;
 

@@ -9,47 +9,8 @@ import { compile } from "../../../scenario/compile/compile.ts";
 import type { EditedFiles } from "../files.ts";
 import { type Change, defineFixes, eachOf, RANK, type Situation } from "../fix.ts";
 import { ruleOf, storeIn } from "../store.ts";
-
-interface Correction {
-  /** It matches the words in which scenario/applications/settings reports the setting. */
-  readonly setting: RegExp;
-  readonly summary: string;
-  readonly step: string;
-  readonly cost: string;
-  readonly assumes: string;
-}
-
-/** The settings whose name does not say what must take their place. */
-const CORRECTIONS: readonly Correction[] = [
-  {
-    setting: /^no seal stanza$/,
-    summary: "unseal automatically, with a seal stanza",
-    step: "Take a snapshot, add a seal stanza for a key service or an HSM, and migrate the seal one pod at a time with operator unseal -migrate.",
-    cost: "No pod can then start without the key service, and neither the data nor a snapshot can be read without its key.",
-    assumes: "the key service survives the failure",
-  },
-  {
-    setting: /^(a classic queue|the classic Queue .*)$/,
-    summary: "replace its classic queues with quorum queues",
-    step: "Declare quorum queues, and move the messages and clients to them. The type of a queue cannot change, and default_queue_type applies only to new ones.",
-    cost: "Messages then wait for a majority, and a quorum queue cannot be exclusive or transient.",
-    assumes: "each queue has a replica on every member",
-  },
-  {
-    setting: /^synchronous_commit=/,
-    summary: "set synchronous_commit to on",
-    step: "Set synchronous_commit to on for the server, its roles and its clients.",
-    cost: "Writes then wait for the disk and for any synchronous standby.",
-    assumes: "no session overrides it",
-  },
-  {
-    setting: /^priority=0 for /,
-    summary: "give its secondaries a priority above 0",
-    step: "Give each member that may become the primary a priority above 0. The highest priority is still preferred.",
-    cost: "The primary can then move to those members. A hidden or delayed member must keep priority 0.",
-    assumes: "every member can become the primary",
-  },
-];
+import type { Correction } from "./product-edits.ts";
+import { CORRECTIONS } from "./products.ts";
 
 export const FIXES = defineFixes({
   storeSetting: { rank: RANK.setting, alternatives: eachOf(harmfulSetting, asyncSetting) },

@@ -22,6 +22,7 @@ export interface ProductEdits {
   readonly profiles?: Readonly<Record<string, StoreEdits>>;
   /** For a store whose own product does not have the setting, or is not known. Only one product may supply each setting. */
   readonly otherStores?: StoreEdits;
+  readonly corrections?: readonly Correction[];
   readonly replicatedForm?: ReplicatedForm;
   readonly traffic?: TrafficEdits;
   /** Whether a restart of the pods would not apply this edit of a ConfigMap. The change must then have a step that does. */
@@ -99,6 +100,16 @@ export interface CopySetting {
   readonly source: CopySource;
   readonly key: "every" | "archiveEvery" | "retention" | "delay";
   readonly us: Micros;
+}
+
+/** What must take the place of a harmful setting whose name does not say so (corrected-setting.ts). */
+export interface Correction {
+  /** It matches the `setting` of a finding in the product's settings.ts, which a rule's `corrected` lists too. */
+  readonly setting: RegExp;
+  readonly summary: string;
+  readonly step: string;
+  readonly cost: string;
+  readonly assumes: string;
 }
 
 /** The usual way to replicate a database that has one pod, with an automatic failover (by-hand/replicated-store.ts). */

@@ -2,12 +2,14 @@
 import { EDITS_BY_PRODUCT } from "../../../products/lists/edits.ts";
 import type { Edit } from "../../manifests/edits.ts";
 import type { Store } from "../store.ts";
-import type { ProductEdits, ReplicatedForm, ResourceEdits, StoreEdits } from "./product-edits.ts";
+import type { Correction, ProductEdits, ReplicatedForm, ResourceEdits, StoreEdits } from "./product-edits.ts";
 
 const PRODUCTS: readonly ProductEdits[] = Object.values(EDITS_BY_PRODUCT);
 const BY_RESOURCE = new Map(PRODUCTS.flatMap(({ resources = {} }) => Object.entries(resources)));
 const BY_PROFILE = new Map(PRODUCTS.flatMap(({ profiles = {} }) => Object.entries(profiles)));
 const FOR_OTHER_STORES = PRODUCTS.flatMap(({ otherStores }) => otherStores ?? []);
+
+export const CORRECTIONS: readonly Correction[] = PRODUCTS.flatMap(({ corrections = [] }) => corrections);
 
 export const REPLICATED_FORMS: readonly ReplicatedForm[] = PRODUCTS.flatMap(
   ({ replicatedForm }) => replicatedForm ?? [],
