@@ -4,7 +4,7 @@ import type { Store } from "../../remedies/fixes/store.ts";
 import { DETECTION_FACTOR, shorterDetection } from "../../remedies/fixes/stores/detection.ts";
 import type { ProductEdits, SettingChange } from "../../remedies/fixes/stores/product-edits.ts";
 
-const MIN_REPLICAS = "min_(?:replicas|slaves)_to_write";
+export const MIN_REPLICAS = "min_(?:replicas|slaves)_to_write";
 
 export const EDITS: ProductEdits = {
   profiles: { "redis-sentinel": { fasterDetection, stepDown } },

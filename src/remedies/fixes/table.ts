@@ -26,7 +26,6 @@ import { FIXES as entryTimers } from "./entry-timers.ts";
 import { FIXES as etcdLayout } from "./etcd-layout.ts";
 import { FIXES as failoverTimers } from "./failover-timers.ts";
 import { FIXES as failover } from "./failover.ts";
-import { FIXES as kafka } from "./kafka.ts";
 import { FIXES as nodes } from "./nodes.ts";
 import { FIXES as packing } from "./packing.ts";
 import { FIXES as parallelSteps } from "./parallel-steps.ts";
@@ -99,7 +98,6 @@ export const FIXES = mergedFixes([
   etcdLayout,
   failoverTimers,
   failover,
-  kafka,
   nodes,
   packing,
   parallelSteps,

@@ -10,7 +10,7 @@ import type { DataStorage } from "../../cluster/applications/rules/model.ts";
 import type { DiagnosedRun } from "../../outages/diagnosis/types.ts";
 import type { StoreTraits, SyncStore } from "../../outages/store-traits.ts";
 import { damageLossRemedies, worstDamage } from "./damage.ts";
-import { productAdvice } from "./products.ts";
+import { productAdvice, productExamples } from "./products.ts";
 import { quorumAdvice } from "./quorum.ts";
 import { fix, notSimulated, type Remedies, textOf, worded } from "./remedy.ts";
 
@@ -151,10 +151,11 @@ function twoWriters(of: string, conditions: readonly ConditionRow[], stores: Sto
   const shutdown = rows.find(({ facts }) => facts?.isSmartShutdown);
   if (shutdown !== undefined) {
     const sentence = `The isolated primary of ${name} in ${shutdown.detail} let its open sessions write while it shut down.`;
+    const settings = productAdvice((product) => product.fastShutdown).join(" ");
     return (
       byAsyncSetting(of, sentence, stores) ?? [
         sentence,
-        worded("Set `smartShutdownTimeout: 0` in the Cluster. To lose no writes, replicate synchronously.", [
+        worded(`${settings} To lose no writes, replicate synchronously.`, [
           fix("smartShutdown"),
           fix("syncReplication"),
         ]),
@@ -189,7 +190,7 @@ function twoWriters(of: string, conditions: readonly ConditionRow[], stores: Sto
     sentence,
     fix(
       isAsyncOnly ? "minReplicasToWrite" : "syncReplication",
-      `Make a primary that is cut off refuse writes, by ${isAsyncOnly ? "" : "synchronous replication or "}a setting such as Redis's min-replicas-to-write.`,
+      `Make a primary that is cut off refuse writes, by ${isAsyncOnly ? "" : "synchronous replication or "}a setting such as ${productExamples("stepDownSetting")}.`,
     ),
   ];
 }
@@ -230,7 +231,7 @@ function missingWrites(
       `A leader of ${name} acknowledged writes that no replica had yet.`,
       fix(
         "confirmedWrites",
-        "Make every client wait for a replica, as with acks=all, w=majority or synchronous_commit=on.",
+        `Make every client wait for a replica, as with ${productExamples("confirmedWritesSetting")}.`,
       ),
     ];
   if (stores.asyncOnlyStores?.includes(of) && sync === undefined)

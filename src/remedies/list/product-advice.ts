@@ -5,6 +5,7 @@
  * Every product is asked about every diagnosis. An entry recognises its product by the facts, and returns undefined otherwise.
  * For example, a storage system answers the cause `volume` only if the facts say that its own volume stayed on the lost node.
  */
+import type { CauseFacts } from "../../base/metrics/cause-facts.ts";
 import type { CauseKindName } from "../../base/metrics/cause-kinds.ts";
 import type { Root } from "../../outages/diagnosis/types.ts";
 import type { Remedies, Words } from "./remedy.ts";
@@ -27,4 +28,14 @@ export interface ProductAdvice {
   moreEntryHosts?(words: Words): Remedies | undefined;
   /** Where a user finds the time for which this proxy ejects a backend, as a phrase. */
   readonly ejectionSetting?: string;
+  /** The settings with which partitions would accept writes. `moreBrokers` is the advice for when no setting helps. */
+  partitionSettings?(facts: CauseFacts, moreBrokers: string): Remedies | undefined;
+  /** The name of its component that promotes a replica, if the advice should give it as an example. */
+  readonly failoverManager?: string;
+  /** The setting with which a client waits for a replica, as `name=value`. The advice gives it as an example. */
+  readonly confirmedWritesSetting?: string;
+  /** The setting with which a primary that is cut off refuses writes, as a phrase. The advice gives it as an example. */
+  readonly stepDownSetting?: string;
+  /** How a primary that is shut down ends its open sessions at once, as an imperative sentence. */
+  readonly fastShutdown?: string;
 }

@@ -8,3 +8,13 @@ export function productAdvice<Answer>(ask: (product: ProductAdvice) => Answer | 
     .map(ask)
     .filter((answer) => answer !== undefined);
 }
+
+/** Lists what the products offer as an example, in the form "a, b or c". */
+export function productExamples(
+  topic: "failoverManager" | "confirmedWritesSetting" | "stepDownSetting",
+): string {
+  const examples = productAdvice((product) => product[topic]);
+  return examples.length > 1
+    ? `${examples.slice(0, -1).join(", ")} or ${examples.at(-1)}`
+    : examples.join("");
+}

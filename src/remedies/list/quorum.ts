@@ -3,6 +3,7 @@ import type { PlacementCause } from "../../base/metrics/cause-facts.ts";
 import type { Cause } from "../../base/metrics/causes.ts";
 import { parseSubject } from "../../base/metrics/subject.ts";
 import { subjectText } from "../../base/words.ts";
+import type { Root } from "../../outages/diagnosis/types.ts";
 import { fix, type Remedies, worded } from "./remedy.ts";
 
 /** The causes of all failed requests of the run. */
@@ -35,4 +36,14 @@ export function moreMembersAdvice(
   return over !== undefined && over.count < 3
     ? `run the members of ${object} in at least three ${over.domain}s`
     : `run an odd number of members of ${object}, at least 3, and spread them evenly`;
+}
+
+/** The fixes that `moreMembersAdvice` stands for. */
+export function moreMembersFixes({ over }: Extract<Root, { kind: "tooFewMembers" }>): Remedies {
+  return [
+    // A selector can be what confines the members to fewer than three places.
+    (over?.count ?? 3) < 3 ? fix("unpin") : [],
+    over?.domain === "site" ? [] : fix("members"),
+    over?.domain === "node" && over.count < 3 ? fix("nodes") : fix("thirdPlace"),
+  ];
 }

@@ -9,7 +9,8 @@ import { pendingPods } from "./capacity.ts";
 import { CAUSE_REMEDIES } from "./causes.ts";
 import { standbyRegionText } from "./external.ts";
 import { protect, SPREAD, secondReplica, thenReplicate } from "./pods.ts";
-import { etcdQuorum, moreMembersAdvice } from "./quorum.ts";
+import { productExamples } from "./products.ts";
+import { etcdQuorum, moreMembersAdvice, moreMembersFixes } from "./quorum.ts";
 import {
   fix,
   notSimulated,
@@ -119,7 +120,7 @@ export const ROOT_REMEDIES: {
           setting === undefined
             ? fix(
                 "automaticFailover",
-                "add automatic failover, for example with an operator, Patroni or Sentinel",
+                `add automatic failover, for example with an operator, ${productExamples("failoverManager")}`,
               )
             : fix("storeSetting", `change that setting, so that ${object} can promote a replica`),
           (facts.recoveries ?? USUAL_RECOVERIES).primary
@@ -215,21 +216,7 @@ export const ROOT_REMEDIES: {
     ),
     fix("restartAfterOutage"),
   ],
-  tooFewMembers: (root, { object, facts }) =>
-    worded(
-      facts.storeTrait === "redisQuorum"
-        ? `lower min-replicas-to-write or the Sentinel quorum of ${object}, or add pods`
-        : facts.storeTrait === "lowParity" && (root.over?.count ?? 3) >= 3
-          ? `raise the parity of ${object} (MINIO_STORAGE_CLASS_STANDARD), and rewrite its objects`
-          : moreMembersAdvice(root, object),
-      [
-        facts.storeTrait === "redisQuorum" ? fix("redisQuorum") : [],
-        // A selector can be what confines the members to fewer than three places.
-        (root.over?.count ?? 3) < 3 ? fix("unpin") : [],
-        root.over?.domain === "site" ? [] : fix("members"),
-        root.over?.domain === "node" && root.over.count < 3 ? fix("nodes") : fix("thirdPlace"),
-      ],
-    ),
+  tooFewMembers: (root, { object }) => worded(moreMembersAdvice(root, object), moreMembersFixes(root)),
   maxReplicas: ({ autoscaler }) =>
     fix("maxReplicas", `raise the maxReplicas of HorizontalPodAutoscaler ${nameText(autoscaler)}`),
   rejected: (root, words) => [lateBinding(root), pendingPods(root, words)],

@@ -2,13 +2,13 @@
 import { valueAt } from "../../base/units/plain-data.ts";
 import { listText, nameText } from "../../base/words.ts";
 import { LABEL_ZONE } from "../../kube/api/well-known.ts";
-import type { Edit, WrittenObject } from "../manifests/edits.ts";
-import { setMembers } from "../workloads/remedy.ts";
-import { defineFixes, RANK } from "./fix.ts";
-import { BEFORE, scenarioOnlyStep } from "./manual-steps.ts";
-import { rewritten, values } from "./setting-text.ts";
-import { resourceOf, type Store } from "./store.ts";
-import { ofStore } from "./stores/proposal.ts";
+import { defineFixes, RANK } from "../../remedies/fixes/fix.ts";
+import { BEFORE, scenarioOnlyStep } from "../../remedies/fixes/manual-steps.ts";
+import { rewritten, values } from "../../remedies/fixes/setting-text.ts";
+import { resourceOf, type Store } from "../../remedies/fixes/store.ts";
+import { ofStore } from "../../remedies/fixes/stores/proposal.ts";
+import type { Edit, WrittenObject } from "../../remedies/manifests/edits.ts";
+import { setMembers } from "../../remedies/workloads/remedy.ts";
 
 const KAFKA = "Kafka.kafka.strimzi.io";
 const DEFAULT_FACTOR = "default.replication.factor";
