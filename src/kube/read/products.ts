@@ -8,6 +8,7 @@
 
 import type { Field } from "./field.ts";
 import { isHarmless } from "./harmless-kinds.ts";
+import type { Mapping } from "./operators/manifest.ts";
 import { type Operator, operatorId } from "./operators/operator.ts";
 import { type AnnotationRule, annotationReducer } from "./reduce/allowed-annotations.ts";
 import { type OperatorFields, operatorFields } from "./reduce/allowed-fields.ts";
@@ -18,6 +19,22 @@ export interface ProductObjects {
   readonly kinds?: readonly CustomKinds[];
   /** The annotations that are read. A reduced copy of the manifests drops all others. */
   readonly annotations?: readonly AnnotationRule[];
+  /** Without it, a reduced copy has only the kind, the name and the `keptPaths` of an object that no operator reads. */
+  readonly reducer?: ObjectReducer;
+}
+
+/** Says what a reduced copy keeps of the objects that configure a product. They can be of any kind, such as a ConfigMap. */
+export interface ObjectReducer {
+  /**
+   * Returns the top-level members, such as `spec`, that are added to the object's kind and name. They must hold nothing
+   * that can be a credential. It returns undefined for an object that the product does not read.
+   */
+  membersOf(manifest: Mapping): Mapping | undefined;
+  /**
+   * Set if the members hold fields of the manifest as they are written, and no values that are derived from them. The copy
+   * of a snapshot then has the object too, and a patch may show these fields.
+   */
+  readonly isVerbatim?: true;
 }
 
 /** What is known about some kinds of one API group. */
@@ -41,12 +58,14 @@ export class KnownProducts {
   readonly operatorFields: OperatorFields;
   /** Returns the part of an annotation's value that the simulation needs, or undefined if it is not read. */
   readonly reducedAnnotation: (key: string, text: string) => string | undefined;
+  readonly reducers: readonly ObjectReducer[];
   readonly #kindsByGroup: ReadonlyMap<string, readonly CustomKinds[]>;
 
   constructor(products: readonly ProductObjects[]) {
     this.operators = products.flatMap(({ operators = [] }) => operators).sort((a, b) => a.rank - b.rank);
     this.operatorFields = operatorFields(this.operators);
     this.reducedAnnotation = annotationReducer(products.flatMap(({ annotations = [] }) => annotations));
+    this.reducers = products.flatMap(({ reducer }) => reducer ?? []);
     this.#kindsByGroup = Map.groupBy(
       products.flatMap(({ kinds = [] }) => kinds),
       ({ group }) => group,

@@ -31,7 +31,14 @@ import type { Problems } from "./problems.ts";
 import type { KnownProducts } from "./products.ts";
 import type { ReadOptions } from "./read-options.ts";
 import { reducedMetalLbObject } from "./reduce/address-announcers.ts";
-import { isReadByOperator, REDUCED_NOTICE, reducedManifest, reducedYaml, stubOf } from "./reduce/reduce.ts";
+import {
+  isReadByOperator,
+  REDUCED_NOTICE,
+  reducedByProduct,
+  reducedManifest,
+  reducedYaml,
+  stubOf,
+} from "./reduce/reduce.ts";
 import { templateStamp } from "./template-stamp.ts";
 import type { TextFile } from "./texts.ts";
 import { deployedFiles } from "./unlisted-files.ts";
@@ -107,6 +114,8 @@ export function readWithRaw(
             : stubOf(manifest, products),
         );
       }
+      const ofProduct = reducedByProduct(mappingAt(object.value), products, { onlyVerbatim: true });
+      if (ofProduct !== undefined) leftOut.push(ofProduct);
       const ofMetalLb = reducedMetalLbObject(mappingAt(object.value));
       if (ofMetalLb !== undefined) leftOut.push(ofMetalLb);
       return options.claims?.(object, kind) === true;

@@ -8,7 +8,13 @@ import { hasLonghornSettings, reducedLonghornSettings } from "../../kube/read/lo
 import type { Mapping } from "../../kube/read/operators/manifest.ts";
 import { Problems } from "../../kube/read/problems.ts";
 import { reducedMetalLbObject } from "../../kube/read/reduce/address-announcers.ts";
-import { isReadByOperator, reducedManifest, reducedYaml, stubOf } from "../../kube/read/reduce/reduce.ts";
+import {
+  isReadByOperator,
+  reducedByProduct,
+  reducedManifest,
+  reducedYaml,
+  stubOf,
+} from "../../kube/read/reduce/reduce.ts";
 import type { YamlDocument } from "../../kube/read/yaml-document.ts";
 import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { reducedPoolSpec } from "../applications/settings/ceph.ts";
@@ -43,6 +49,8 @@ function reducedObjects(object: Field): Mapping[] {
     const { metadata, metricsCollector, metricsProviders, ...simulated } = policy;
     return [simulated];
   }
+  const ofProduct = reducedByProduct(value, KNOWN_PRODUCTS);
+  if (ofProduct !== undefined) return [ofProduct];
   if (hasLonghornSettings(value))
     return [{ ...stubOf(value, KNOWN_PRODUCTS), ...reducedLonghornSettings(value) }];
   if (

@@ -62,6 +62,19 @@ export function stubOf(manifest: Mapping, products: KnownProducts): Mapping {
   return withKeptSettings(stub, manifest, products);
 }
 
+/** Reduces an object that configures a product, as that product says. Returns undefined for any other object. */
+export function reducedByProduct(
+  manifest: Mapping,
+  products: KnownProducts,
+  { onlyVerbatim = false } = {},
+): Mapping | undefined {
+  for (const reducer of products.reducers) {
+    const members = onlyVerbatim && !reducer.isVerbatim ? undefined : reducer.membersOf(manifest);
+    if (members !== undefined) return { ...stubOf(manifest, products), ...members };
+  }
+  return undefined;
+}
+
 function withKeptSettings(reduced: Mapping, original: Mapping, products: KnownProducts): Mapping {
   const spec = keptSettings(original, products);
   return spec === undefined ? reduced : { ...reduced, spec: patched(reduced.spec, spec) };
