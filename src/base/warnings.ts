@@ -164,7 +164,7 @@ const ROWS = {
     "the Cluster behind the Pooler exists and never fails",
   ),
   writingReplica: doubt(
-    "One of several clusters has a CloudNativePG replica cluster that is not simulated as a standby.",
+    "One of several clusters has an operator's replica cluster that is not simulated as a standby.",
     "the replica cluster accepts writes",
     "recovery",
   ),

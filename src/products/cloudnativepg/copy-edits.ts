@@ -8,14 +8,9 @@ import { type Edit, keyOfManifest, type WrittenObject } from "../../remedies/man
 import type { FixTarget } from "../../remedies/manifests/targets.ts";
 import { itemsAt, setMembers } from "../../remedies/workloads/remedy.ts";
 import { matchesOf } from "../../scenario/evidence/backups.ts";
-import {
-  BARMAN_PLUGIN,
-  copiesShownFor,
-  parseSchedule,
-  type ShownSetting,
-  SKIP_ARCHIVING,
-} from "../../scenario/evidence/cloudnativepg-copies.ts";
 import { textIn } from "../../scenario/evidence/manifests.ts";
+import { copiesShownFor, type ShownSetting } from "../../scenario/evidence/shown-copies.ts";
+import { BARMAN_PLUGIN, parseSchedule, SKIP_ARCHIVING } from "./backups.ts";
 
 /** For each setting, whether more is better, and its text in the resources. */
 const SETTINGS = {
@@ -41,7 +36,7 @@ export function copySetting(target: FixTarget, store: ApplicationModel, setting:
 /** The Cluster then archives its log through the Barman Cloud plugin. */
 export function archiveLog(target: FixTarget, everyUs: Micros): Edit[] {
   const copies = copiesShownFor(target.workload, target.manifests.configuration);
-  const cluster = copies?.archivesLog === false ? writtenOf(target, copies.cluster) : undefined;
+  const cluster = copies?.archivesLog === false ? writtenOf(target, copies.resource) : undefined;
   if (cluster === undefined) return [];
   const plugins = itemsAt(cluster.manifest, ["spec", "plugins"]);
   const index = plugins.findIndex(({ name }) => name === BARMAN_PLUGIN);

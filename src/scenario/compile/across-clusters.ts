@@ -10,7 +10,7 @@ import { clusterNames } from "../../topology/topology.ts";
 import { compileApplications } from "../applications/compile.ts";
 import type { FoundApplications } from "../applications/find.ts";
 import { addAssumption, KEY } from "../assumptions.ts";
-import { archiveLags, isReplica, resourcesOf } from "../evidence/replica-clusters.ts";
+import { isStandby, resourcesOf, standbyLags } from "../evidence/standbys.ts";
 import { withTimer } from "../evidence/timers.ts";
 import { durationUs } from "../scalars.ts";
 import type { DataInput } from "../schema/data.ts";
@@ -81,11 +81,11 @@ export function withAcrossClusters(
   }
   const resources = resourcesOf(application.name, context.loaded.clusters);
   const replicasLast = instances.toSorted(
-    (a, b) => Number(isReplica(resources[a.cluster])) - Number(isReplica(resources[b.cluster])),
+    (a, b) => Number(isStandby(resources[a.cluster])) - Number(isStandby(resources[b.cluster])),
   );
   const primary = primaryOf(input?.primary, replicasLast, names, at, problems);
   const timerContext = { place: at, problems };
-  const shownLags = archiveLags(
+  const shownLags = standbyLags(
     application,
     { primary: primary.cluster, mode },
     resources,

@@ -20,7 +20,7 @@ import { checkScenario } from "../checks.ts";
 import { withShownCopies } from "../evidence/backups.ts";
 import { withHiddenDependencies } from "../evidence/dependencies.ts";
 import { withIngressControllers } from "../evidence/ingress.ts";
-import { checkReplicaClusters } from "../evidence/replica-clusters.ts";
+import { checkStandbys } from "../evidence/standbys.ts";
 import { compileExternal } from "../external/compile.ts";
 import type { ScenarioSpec } from "../schema/scenario.ts";
 import { placeBelow } from "../shape.ts";
@@ -226,7 +226,7 @@ function compileShared(
   };
   const model = withShownCopies(withFailures(withoutFailures, spec, scope, context), spec, loaded, context);
   checkReads(model, spec, context);
-  checkReplicaClusters(model, merged.clusters, context);
+  checkStandbys(model, merged.clusters, context);
   return withHomeClusters(withHiddenDependencies(model, spec, services), spec, context);
 }
 

@@ -1,5 +1,5 @@
 /**
- * Completes the copies of a store whose data a failure damages, with what its manifests show (cloudnativepg-copies.ts).
+ * Completes the copies of a store whose data a failure damages, with what its manifests show (shown-copies.ts).
  *
  * The manifests show neither the place of a copy nor the time to restore it, so the scenario must list it. A backup that it lists
  * is taken to be a scheduled one if their intervals agree. It then gets the retention and the archived log that it does not state.
@@ -10,7 +10,7 @@
  *
  * Another tool may take a backup that the manifests do not schedule, so that is only an assumption. A schedule that takes
  * no backup contradicts the scenario, also if only a runbook for another failure restores the store. The log needs no schedule:
- * the operator owns PostgreSQL's `archive_command`, so a `pointInTime` of any backup needs the Cluster's archive.
+ * the operator owns the setting that archives it, so a `pointInTime` of any backup needs the operator's archive.
  */
 
 import { selects } from "../../base/failures/failure-selectors.ts";
@@ -29,8 +29,9 @@ import { shownPath } from "../paths.ts";
 import { fullReference } from "../scalars.ts";
 import type { ScenarioSpec } from "../schema/scenario.ts";
 import { addProblem, type Place, placeBelow } from "../shape.ts";
-import { copiesShownFor, type ShownBackup, type ShownCopies } from "./cloudnativepg-copies.ts";
-import { resourcesOf } from "./replica-clusters.ts";
+import { textIn } from "./manifests.ts";
+import { copiesShownFor, type ShownBackup, type ShownCopies } from "./shown-copies.ts";
+import { resourcesOf } from "./standbys.ts";
 import type { Timer } from "./timers.ts";
 
 interface StoreContext extends Pick<ObjectContext, "problems" | "settingLines"> {
@@ -169,9 +170,13 @@ function checkSchedule(
   }
 }
 
-function checkLog(stated: readonly BackupModel[], { archivesLog }: ShownCopies, context: StoreContext): void {
+function checkLog(
+  stated: readonly BackupModel[],
+  { archivesLog, resource }: ShownCopies,
+  context: StoreContext,
+): void {
   if (archivesLog) return;
-  const message = "pointInTime is simulated, but the Cluster archives no log";
+  const message = `pointInTime is simulated, but the ${textIn(resource, "kind")} archives no log`;
   for (const [index, { pointInTime }] of stated.entries())
     if (pointInTime !== undefined)
       reportContradiction(placeOfBackup(index, context), "pointInTime", message, context);

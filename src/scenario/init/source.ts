@@ -13,7 +13,7 @@ import { isUndecodedError } from "../../kube/read/undecoded.ts";
 import type { AdviseOnSource } from "../../kube/read/unrendered-sources.ts";
 import type { YamlDocument } from "../../kube/read/yaml-document.ts";
 import { isWorkload } from "../../kube/rules/workload-kinds.ts";
-import { isBackupResource } from "../evidence/cloudnativepg-copies.ts";
+import { isBackupResource } from "../evidence/shown-copies.ts";
 import { isMetalLbObject } from "../evidence/timers.ts";
 import type { ManifestsEntry } from "../rendered-sources.ts";
 import type { WrittenSource } from "../schema/check-sources.ts";

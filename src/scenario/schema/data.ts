@@ -55,7 +55,7 @@ const delayedReplica = z.strictObject({
 const acrossClusters = z.strictObject({
   primary: optional(
     locationName,
-    "The cluster that accepts the writes when the run starts. Default: the first that has pods of the application, and no replica cluster of CloudNativePG.",
+    "The cluster that accepts the writes when the run starts. Default: the first that has pods of the application, and whose operator's resource describes no standby.",
   ),
   mode: optional(
     oneOf(["async", "sync", "none", "independent"]),

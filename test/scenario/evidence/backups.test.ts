@@ -14,7 +14,7 @@ import {
   plugin,
   scheduled,
   streams,
-} from "./cloudnativepg.ts";
+} from "../../products/cloudnativepg/manifests.ts";
 import { object } from "./objects.ts";
 
 const DB = "statefulset/default/db";

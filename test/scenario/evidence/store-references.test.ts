@@ -3,7 +3,7 @@ import { Problems } from "../../../src/kube/read/problems.ts";
 import { generatedDocument } from "../../../src/kube/read/yaml-document.ts";
 import { compileObjects } from "../../../src/scenario/compile/objects.ts";
 import { partly } from "../../hand-made.ts";
-import { cluster, scheduled } from "./cloudnativepg.ts";
+import { cluster, scheduled } from "../../products/cloudnativepg/manifests.ts";
 import { object } from "./objects.ts";
 
 const pooler = object("postgresql.cnpg.io/v1", "Pooler", "pool", { spec: { cluster: { name: "db" } } });

@@ -7,7 +7,13 @@ import { simulate } from "../../../src/cluster/simulate.ts";
 import { formatProblem } from "../../../src/kube/read/problems.ts";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
 import { loadScenario } from "../../../src/scenario/compile/compile.ts";
-import { BY_PLUGIN, cluster, objectStore, plugin, scheduled } from "../evidence/cloudnativepg.ts";
+import {
+  BY_PLUGIN,
+  cluster,
+  objectStore,
+  plugin,
+  scheduled,
+} from "../../products/cloudnativepg/manifests.ts";
 import { service, workload } from "./fixtures.ts";
 import { studyOf, THREE_CENTRES, tableWith } from "./generated-study.ts";
 

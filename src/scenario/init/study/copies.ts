@@ -5,10 +5,10 @@ import type { KubernetesObject } from "../../../kube/api/objects.ts";
 import { subjectOf } from "../../../kube/rules/workload-kinds.ts";
 import {
   copiesShownFor,
-  delayOf,
   type ShownBackup,
   type ShownCopies,
-} from "../../evidence/cloudnativepg-copies.ts";
+  standbyReaderOf,
+} from "../../evidence/shown-copies.ts";
 import { WRITES } from "../../invented-rates.ts";
 import type { StepInput } from "../../schema/actors.ts";
 import type { ClusterFacts } from "../facts.ts";
@@ -118,11 +118,11 @@ export function copiesFor(
   return { data: stores.map(({ item }) => item), notes };
 }
 
-/** A replica cluster of CloudNativePG is a workload of its own, but its data is a copy of another store's. */
+/** An operator's delayed replica is a workload of its own, but its data is a copy of another store's. */
 export function isDelayedReplica(of: string, facts: ClusterFacts): boolean {
   const workload = workloadOf(of, facts);
   const resource = workload && facts.configuration?.resourceOf(workload);
-  return resource !== undefined && delayOf(resource) !== undefined;
+  return resource !== undefined && standbyReaderOf(resource)?.delayOf(resource) !== undefined;
 }
 
 function shownCopies(of: string, facts: ClusterFacts): ShownCopies | undefined {

@@ -22,47 +22,18 @@ import {
   parseGoDuration,
   SECOND,
 } from "../../base/units/time.ts";
-import type { KubernetesObject } from "../../kube/api/objects.ts";
-import { groupOf } from "../../kube/read/api-groups.ts";
 import { itemsOf } from "../../kube/read/api-rules/rule.ts";
 import { type CronInterval, type CronSchedule, parseCron } from "../../kube/read/cron.ts";
 import { cronMinutes } from "../../kube/read/cron-times.ts";
 import type { Field } from "../../kube/read/field.ts";
 import { namespaceOf } from "../../kube/read/operators/custom-resources.ts";
 import type { PodConfiguration } from "../../kube/read/pod-configuration.ts";
-import { effectOf } from "../../kube/read/unmodelled.ts";
-import { isReplicaCluster } from "../../products/cloudnativepg/operator.ts";
-import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
-import { nameIn, type RawManifest, textIn } from "./manifests.ts";
-import type { Timer } from "./timers.ts";
+import { nameIn, textIn } from "../../scenario/evidence/manifests.ts";
+import type { ShownBackup, ShownCopies, ShownSetting } from "../../scenario/evidence/shown-copies.ts";
+import type { Timer } from "../../scenario/evidence/timers.ts";
+import { GROUP, isReplicaCluster } from "./operator.ts";
 
-export interface ShownCopies {
-  readonly cluster: Field;
-  /** The Cluster archives its log whether or not a backup is scheduled. */
-  readonly archivesLog: boolean;
-  /** One for each method that takes backups, the most frequent first. */
-  readonly backups: readonly ShownBackup[];
-  /** For each ScheduledBackup that may be meant for it but takes no backup, a clause that says why. */
-  readonly idleSchedules: readonly string[];
-  /** The longest delay of a replica cluster that follows the store. */
-  readonly delay?: ShownSetting;
-}
-
-export interface ShownSetting extends Timer {
-  /** Where a fix can change it. The field need not be present. It is absent if several resources decide the value. */
-  readonly field?: Field;
-}
-
-export interface ShownBackup {
-  /** The longest time between two backups. */
-  readonly every: ShownSetting;
-  readonly retention?: Required<ShownSetting>;
-  /** Set if the log is archived, so that the backup can be restored to a point in time. */
-  readonly archiveEvery?: ShownSetting;
-}
-
-const GROUP = "postgresql.cnpg.io";
-const PLUGIN_GROUP = "barmancloud.cnpg.io";
+export const PLUGIN_GROUP = "barmancloud.cnpg.io";
 export const BARMAN_PLUGIN = "barman-cloud.cloudnative-pg.io";
 export const SKIP_ARCHIVING = "cnpg.io/skipWalArchiving";
 /** The operator's default (pkg/postgres/configuration.go). */
@@ -80,13 +51,7 @@ const POSTGRESQL_UNITS: Readonly<Record<string, Micros>> = {
 /** A schedule is followed for two years, or for this many backups. That is more than a week of one each minute. */
 const SCHEDULE = { minutes: (2 * 366 * DAY) / MINUTE, countMax: 12_000 };
 
-/** Returns undefined unless CloudNativePG runs the workload. With several clusters, `cluster` is the primary one's resource. */
-export function copiesShownFor(
-  workload: KubernetesObject,
-  configuration: PodConfiguration,
-  cluster = configuration.resourceOf(workload),
-): ShownCopies | undefined {
-  if (cluster === undefined || !isOfKind(cluster, GROUP, "Cluster")) return undefined;
+export function copiesOf(cluster: Field, configuration: PodConfiguration): ShownCopies {
   const schedules = neighboursOf(cluster, configuration.resources(GROUP, "ScheduledBackup")).filter(
     (schedule) => textIn(schedule, "spec", "cluster", "name") === nameIn(cluster),
   );
@@ -103,7 +68,7 @@ export function copiesShownFor(
     .flatMap((replica) => (follows(replica, cluster) && delayOf(replica)) || [])
     .sort((a, b) => b.us - a.us);
   return {
-    cluster,
+    resource: cluster,
     archivesLog: archivesLog(cluster),
     backups: backups.sort((a, b) => a.every.us - b.every.us),
     idleSchedules: [
@@ -112,12 +77,6 @@ export function copiesShownFor(
     ],
     ...(delay && { delay }),
   };
-}
-
-/** Whether the object describes backups, and has no other effect that needs a warning. */
-export function isBackupResource(object: Field, kind: string): boolean {
-  const isRead = isOfKind(object, GROUP, "ScheduledBackup") || isOfKind(object, PLUGIN_GROUP, "ObjectStore");
-  return isRead && effectOf(object, kind, KNOWN_PRODUCTS) === undefined;
 }
 
 /** Returns `barmanObjectStore`, `volumeSnapshot`, or the name of a plugin. */
@@ -271,17 +230,4 @@ function amountUs(text: string, units: Readonly<Record<string, Micros>>): Micros
 
 function neighboursOf(cluster: Field, resources: readonly Field[]): Field[] {
   return resources.filter((resource) => namespaceOf(resource) === namespaceOf(cluster));
-}
-
-export function clustersIn(manifests: readonly RawManifest[]): Field[] {
-  return manifests.flatMap(({ field }) => (isOfKind(field, GROUP, "Cluster") ? field : []));
-}
-
-/** Returns the StatefulSet that stands for the instances of a Cluster. */
-export function storeOfCluster(cluster: Field): string {
-  return `statefulset/${namespaceOf(cluster)}/${nameIn(cluster)}`;
-}
-
-function isOfKind(resource: Field, group: string, kind: string): boolean {
-  return groupOf(resource.at("apiVersion").value) === group && resource.at("kind").value === kind;
 }

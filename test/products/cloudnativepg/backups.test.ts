@@ -6,18 +6,9 @@ import { PodConfiguration } from "../../../src/kube/read/pod-configuration.ts";
 import { Problems } from "../../../src/kube/read/problems.ts";
 import { generatedDocument } from "../../../src/kube/read/yaml-document.ts";
 import { KNOWN_PRODUCTS } from "../../../src/products/known-products.ts";
-import { copiesShownFor } from "../../../src/scenario/evidence/cloudnativepg-copies.ts";
+import { copiesShownFor } from "../../../src/scenario/evidence/shown-copies.ts";
 import { reducedManifests } from "../../../src/scenario/init/piped.ts";
-import {
-  BY_PLUGIN,
-  barman,
-  cluster,
-  delayed,
-  objectStore,
-  plugin,
-  scheduled,
-  streams,
-} from "./cloudnativepg.ts";
+import { BY_PLUGIN, barman, cluster, delayed, objectStore, plugin, scheduled, streams } from "./manifests.ts";
 
 const documentsOf = (manifests: readonly object[]) =>
   manifests.map((manifest) => generatedDocument("db.yaml", manifest));

@@ -1,5 +1,5 @@
 /** Builds CloudNativePG's resources. */
-import { object } from "./objects.ts";
+import { object } from "../../scenario/evidence/objects.ts";
 
 const VERSION = "postgresql.cnpg.io/v1";
 const PLUGIN = "barman-cloud.cloudnative-pg.io";

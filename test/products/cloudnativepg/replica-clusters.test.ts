@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.ts";
 import { company } from "../../outages/company.ts";
-import { barman, cluster, streams } from "./cloudnativepg.ts";
+import { barman, cluster, streams } from "./manifests.ts";
 
 const DB = "statefulset/default/db";
 const PRIMARY = cluster(barman());
