@@ -96,15 +96,13 @@ export const FIXES = defineFixes({
   standby: { rank: RANK.setting, alternatives: STANDBY },
   semiSync: {
     rank: RANK.setting,
-    alternatives: [
-      [
-        placedMode(
-          "sync",
-          "semiSync",
-          "The primary then continues without a lost replica, and a second failure can lose writes.",
-        ),
-      ],
-    ],
+    alternatives: eachOf(
+      placedMode(
+        "sync",
+        "semiSync",
+        "The primary then continues without a lost replica, and a second failure can lose writes.",
+      ),
+    ),
   },
   dnsTtl: { rank: RANK.setting, alternatives: DNS_TTL },
   connectionLifetime: { rank: RANK.setting, alternatives: CONNECTION_LIFETIME },

@@ -10,7 +10,7 @@ import { podRequestsOf } from "../../policies/framework/pod-requests.ts";
 import { higherPriority } from "../workloads/pods.ts";
 import { aboveItsClass, atLeastClass, classOf } from "../workloads/priorities.ts";
 import { type Remedy, setMembers } from "../workloads/remedy.ts";
-import { defineFixes, type Proposal, RANK, type Situation } from "./fix.ts";
+import { defineFixes, eachOf, type Proposal, RANK, type Situation } from "./fix.ts";
 import { ofWorkload } from "./workloads.ts";
 
 const COST = "Other pods stay Pending while the nodes are full.";
@@ -20,15 +20,13 @@ export const FIXES = defineFixes({
   /** Large pods preempt others instead of needing a gap. A Job is not ranked above the pods that serve. */
   gapPriority: {
     rank: RANK.setting,
-    alternatives: [
-      [
-        ofWorkload((target, cluster) =>
-          isScalable(target.workload)
-            ? (aboveItsClass(target, cluster) ?? higherPriority(target, cluster))
-            : undefined,
-        ),
-      ],
-    ],
+    alternatives: eachOf(
+      ofWorkload((target, cluster) =>
+        isScalable(target.workload)
+          ? (aboveItsClass(target, cluster) ?? higherPriority(target, cluster))
+          : undefined,
+      ),
+    ),
   },
   daemonPriority: { rank: RANK.setting, alternatives: [[daemonPriority]] },
 });

@@ -77,14 +77,12 @@ export const FIXES = defineFixes({
   syncReplication: { rank: RANK.setting, alternatives: SYNC_REPLICATION },
   fewerConfirmations: {
     rank: RANK.setting,
-    alternatives: [
-      [
-        replication(
-          ({ mode, replicas }) => ({ mode, replicas: replicas - 1 }),
-          "A write is then on fewer replicas when it is acknowledged.",
-        ),
-      ],
-    ],
+    alternatives: eachOf(
+      replication(
+        ({ mode, replicas }) => ({ mode, replicas: replicas - 1 }),
+        "A write is then on fewer replicas when it is acknowledged.",
+      ),
+    ),
   },
   quorumCommit: { rank: RANK.setting, alternatives: QUORUM_COMMIT },
   confirmedWrites: { rank: RANK.setting, alternatives: CONFIRMED_WRITES },

@@ -76,14 +76,12 @@ export const FIXES = defineFixes({
   returnMembers: { rank: RANK.setting, alternatives: RETURN_MEMBERS, limit: UNDO_LIMIT },
   returnToSyncReplication: {
     rank: RANK.setting,
-    alternatives: [
-      [
-        undoing(
-          (step) => (step.relaxReplication ?? step.promoteReplica ?? step.forceQuorum) !== undefined,
-          ({ subject }) => ({ restoreReplication: { of: subject } }),
-        ),
-      ],
-    ],
+    alternatives: eachOf(
+      undoing(
+        (step) => (step.relaxReplication ?? step.promoteReplica ?? step.forceQuorum) !== undefined,
+        ({ subject }) => ({ restoreReplication: { of: subject } }),
+      ),
+    ),
     limit: UNDO_LIMIT,
   },
   addMemberAfterRepair: {

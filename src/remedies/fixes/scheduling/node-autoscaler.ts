@@ -6,7 +6,7 @@ import type { YamlPath } from "../../../kube/read/yaml-document.ts";
 import { durationUs } from "../../../scenario/scalars.ts";
 import { NODE_DEFAULTS } from "../../../scenario/schema/autoscaling.ts";
 import { itemsAt, orNothing } from "../../workloads/remedy.ts";
-import { defineFixes, type Proposal, RANK, type Situation } from "../fix.ts";
+import { defineFixes, eachOf, type Proposal, RANK, type Situation } from "../fix.ts";
 import { scenarioOnlyStep } from "../manual-steps.ts";
 import { centresOf } from "../nodes.ts";
 
@@ -14,40 +14,34 @@ export const FIXES = defineFixes({
   zonalGroups: { rank: RANK.setting, alternatives: [[zonalGroups]] },
   longerProvisionTime: {
     rank: RANK.setting,
-    alternatives: [
-      [
-        timer(
-          "maxNodeProvisionTime",
-          (oldUs) => 2 * oldUs,
-          "A node that never arrives is then given up later.",
-        ),
-      ],
-    ],
+    alternatives: eachOf(
+      timer(
+        "maxNodeProvisionTime",
+        (oldUs) => 2 * oldUs,
+        "A node that never arrives is then given up later.",
+      ),
+    ),
   },
   /** The shorter limit stays above the time that nearly every node of the large clouds needs to join. */
   shorterProvisionTime: {
     rank: RANK.setting,
-    alternatives: [
-      [
-        timer(
-          "maxNodeProvisionTime",
-          (oldUs) => Math.min(oldUs, 7 * MINUTE),
-          "A slow node is then given up before it joins.",
-        ),
-      ],
-    ],
+    alternatives: eachOf(
+      timer(
+        "maxNodeProvisionTime",
+        (oldUs) => Math.min(oldUs, 7 * MINUTE),
+        "A slow node is then given up before it joins.",
+      ),
+    ),
   },
   longerBackOff: {
     rank: RANK.setting,
-    alternatives: [
-      [
-        timer(
-          "initialNodeGroupBackoffDuration",
-          (oldUs) => Math.max(oldUs, durationUs(NODE_DEFAULTS.maxNodeGroupBackoffDuration)),
-          "A node group that has machines again is then used later.",
-        ),
-      ],
-    ],
+    alternatives: eachOf(
+      timer(
+        "initialNodeGroupBackoffDuration",
+        (oldUs) => Math.max(oldUs, durationUs(NODE_DEFAULTS.maxNodeGroupBackoffDuration)),
+        "A node group that has machines again is then used later.",
+      ),
+    ),
   },
 });
 

@@ -8,22 +8,20 @@ import { durationText } from "../../../base/units/duration-text.ts";
 import { MINUTE } from "../../../base/units/time.ts";
 import { nameText } from "../../../base/words.ts";
 import { waitsForReplica } from "../../list/damage.ts";
-import { defineFixes, RANK } from "../fix.ts";
+import { defineFixes, eachOf, RANK } from "../fix.ts";
 import { type DamagedStore, ofDamage } from "./damage.ts";
 
 export const FIXES = defineFixes({
   /** A need with a cause is about the outage, and one without is about the lost writes. */
-  // What no fix can reach is the first thing to report.
   damageLimits: {
+    // What no fix can reach is the first thing to report.
     rank: RANK.first,
-    alternatives: [
-      [
-        ofDamage((damaged, { cause }) => {
-          const obstacle = cause === undefined ? lateNotice(damaged) : slowRestore(damaged);
-          return obstacle === undefined ? undefined : { obstacle };
-        }),
-      ],
-    ],
+    alternatives: eachOf(
+      ofDamage((damaged, { cause }) => {
+        const obstacle = cause === undefined ? lateNotice(damaged) : slowRestore(damaged);
+        return obstacle === undefined ? undefined : { obstacle };
+      }),
+    ),
   },
 });
 

@@ -1,5 +1,5 @@
 /**
- * The interface between the fixes for stores and the products. A fix knows what should change, and when that helps. Only the
+ * The interface between the generic fixes and the products. A fix knows what should change, and when that helps. Only the
  * product knows how to write it, so the fix asks for a setting, and src/products/NAME/edits.ts answers.
  *
  * For example, the fix `syncReplication` asks for `replication` with the mode `sync` and one replica. CloudNativePG answers with
