@@ -68,7 +68,7 @@ export function longLivedClients(model: Model, stated: readonly CheckConnections
  */
 function closesConnections(entryPoint: EntryPointModel): boolean {
   if (entryPoint.kind === "cloudLoadBalancer") return entryPoint.provider === "aws";
-  return entryPoint.kind === "loadBalancer" || entryPoint.kind === "nginx";
+  return entryPoint.kind === "loadBalancer" || entryPoint.kind === "passiveBalancer";
 }
 
 function leadsTo(backend: RouteBackend, { port, name }: ServicePort): boolean {

@@ -302,7 +302,7 @@ export const ENTRY_POINT_DEFAULTS = {
   connectTimeout: "5s",
   tries: 3,
   /** nginx proxy_connect_timeout, max_fails and fail_timeout. */
-  nginxConnectTimeout: "60s",
+  passiveConnectTimeout: "60s",
   failures: 1,
   failTimeout: "10s",
 } as const;

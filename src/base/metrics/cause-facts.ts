@@ -47,7 +47,7 @@ export interface CauseFacts {
   /** The object is an entry point that notices a lost host in this way. */
   readonly failsOverBy?: "bfd" | "lease";
   /** The object is an entry point of a kind that has no health checks. */
-  readonly uncheckedKind?: "nodePort" | "nginx";
+  readonly uncheckedKind?: "nodePort" | "passiveBalancer";
   /** The Service for whose answers the object's pods were waiting. */
   readonly blockingCallee?: string;
   /** The object is a BGP entry point without BFD, and has this hold time. */

@@ -10,7 +10,7 @@ import type { PodRecord } from "../store/records.ts";
 import { type Fate, isSilent } from "../traffic/request-path.ts";
 import type { EntryPointContext } from "./entry-point.ts";
 import { meanExtraTries } from "./rules/host-failures.ts";
-import type { IngressModel, NginxModel } from "./rules/model.ts";
+import type { IngressModel, PassiveBalancerModel } from "./rules/model.ts";
 import {
   allEjectedAfterMs,
   ejectedAfterMs,
@@ -41,7 +41,7 @@ export interface Tries {
   timeoutMs(service: number): number;
 }
 
-type Proxy = IngressModel | NginxModel | { readonly kind: "mesh"; readonly name: string };
+type Proxy = IngressModel | PassiveBalancerModel | { readonly kind: "mesh"; readonly name: string };
 type Context = Pick<EntryPointContext, "core" | "views" | "randomFor" | "changed">;
 
 const NEVER: Ejection = { afterMs: Infinity, elapsedMs: 0 };
@@ -84,7 +84,7 @@ export class Ejections {
   activePods(service: number, entry: number, pods: readonly number[]): readonly number[] {
     const { store } = this.#context.core;
     const failsMs = new Map(pods.map((id) => [id, this.#failsAfterMs(entry, store.pod(id), service)]));
-    if (this.#model.kind === "nginx")
+    if (this.#model.kind === "passiveBalancer")
       return this.#hasNodeInRotation(service, entry, failsMs, this.#model.centres) ? pods : [];
     const countingMs = ejectedAfterMs(this.#health, this.#ratePerProxy(service) / pods.length);
     const marked = pods.filter((id) => {

@@ -156,9 +156,9 @@ export class EntryPointChain {
     this.skipped = new SkippedEntryPoints(core, this.#skipping, (position, home) =>
       present(this.#at(position, home), "the name exists").entryPoint.forward(home, -1),
     );
-    this.#lastProxy = models.findLastIndex(({ kind }) => kind === "ingress" || kind === "nginx");
+    this.#lastProxy = models.findLastIndex(({ kind }) => kind === "ingress" || kind === "passiveBalancer");
     const proxy = models[this.#lastProxy];
-    if (proxy?.kind === "ingress" || proxy?.kind === "nginx")
+    if (proxy?.kind === "ingress" || proxy?.kind === "passiveBalancer")
       this.#retries = new ProxyRetries(proxy, this.#contextOf(this.#lastProxy), outcomes);
     this.#hasTargetGroups = this.#entryPoints.some(({ hasTargetGroups }) => hasTargetGroups);
     this.choosesPods = this.#hasTargetGroups || this.#retries?.ejectsPods === true;
@@ -428,7 +428,7 @@ export class EntryPointChain {
         );
       case "cloudLoadBalancer":
         return new CloudLoadBalancer(model, context);
-      case "nginx":
+      case "passiveBalancer":
         return new NodeBalancer(
           model,
           context,

@@ -20,8 +20,13 @@ import {
   whyChecksFail,
 } from "./entry-point.ts";
 import { PathChecks } from "./path-checks.ts";
-import { checkRecoveryMs, checkTimingOf, haproxyDetectionMs } from "./rules/host-failures.ts";
-import type { EntryPointHost, LoadBalancerModel, NginxModel, NodePortModel } from "./rules/model.ts";
+import { checkRecoveryMs, checkTimingOf, sequentialCheckDetectionMs } from "./rules/host-failures.ts";
+import type {
+  EntryPointHost,
+  LoadBalancerModel,
+  NodePortModel,
+  PassiveBalancerModel,
+} from "./rules/model.ts";
 import { nearestFirst } from "./rules/nearest.ts";
 import { type CheckResponse, isForwardedPerNode, TargetGroup, type TargetRules } from "./target-group.ts";
 
@@ -35,7 +40,7 @@ interface NodeCounts {
 }
 
 export class NodeBalancer implements EntryPoint {
-  readonly #model: LoadBalancerModel | NginxModel | NodePortModel;
+  readonly #model: LoadBalancerModel | PassiveBalancerModel | NodePortModel;
   readonly #context: EntryPointContext;
   readonly #redispatches: boolean;
   /** The nodes that are configured as backends. They follow the nodes that an autoscaler adds and removes. */
@@ -58,7 +63,7 @@ export class NodeBalancer implements EntryPoint {
 
   /** With `redispatches`, a request to a dead node is retried on another one. */
   constructor(
-    model: LoadBalancerModel | NginxModel | NodePortModel,
+    model: LoadBalancerModel | PassiveBalancerModel | NodePortModel,
     context: EntryPointContext,
     redispatches: boolean,
   ) {
@@ -217,7 +222,7 @@ export class NodeBalancer implements EntryPoint {
     const notify = (sinceUs: Micros): void => this.#notify(sinceUs);
     const checks = this.#pathChecks.getOrInsertComputed(
       key,
-      () => new PathChecks(`${name}/${key}`, own, this.#context, notify, haproxyDetectionMs),
+      () => new PathChecks(`${name}/${key}`, own, this.#context, notify, sequentialCheckDetectionMs),
     );
     for (const { id, centre } of model.topology.nodes)
       if (centre === to && this.#backends.has(id)) checks.setPath(id, from, to);
@@ -284,5 +289,7 @@ export class NodeBalancer implements EntryPoint {
 function checkDelayUs({ check }: LoadBalancerModel, response: CheckResponse, random: number): Micros {
   const timing = checkTimingOf(check);
   if (response === "passes") return checkRecoveryMs(timing, random) * MILLISECOND;
-  return haproxyDetectionMs(timing, response === "fails" ? "killed" : "partitioned", random) * MILLISECOND;
+  return (
+    sequentialCheckDetectionMs(timing, response === "fails" ? "killed" : "partitioned", random) * MILLISECOND
+  );
 }

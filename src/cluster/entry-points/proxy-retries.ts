@@ -1,17 +1,21 @@
-/** Decides how the last proxy before the pods, an ingress controller or an external nginx, retries each Service's requests. */
+/** Decides how the last proxy before the pods, an ingress controller or a load balancer with passive checks, retries each Service's requests. */
 import { MILLISECOND } from "../../base/units/time.ts";
 import { shortestClientWaitUs } from "../traffic/client-wait.ts";
 import type { RequestOutcomes } from "../traffic/request-outcomes.ts";
 import { Ejections, type Tries } from "./ejections.ts";
 import type { EntryPointContext, RetryPolicy } from "./entry-point.ts";
-import type { IngressModel, IngressRetries, NginxModel } from "./rules/model.ts";
+import type { IngressModel, IngressRetries, PassiveBalancerModel } from "./rules/model.ts";
 
 export class ProxyRetries {
   readonly #default: RetryPolicy;
   readonly #byService = new Map<number, RetryPolicy>();
   readonly #ejections: Ejections | undefined;
 
-  constructor(model: IngressModel | NginxModel, context: EntryPointContext, outcomes: RequestOutcomes) {
+  constructor(
+    model: IngressModel | PassiveBalancerModel,
+    context: EntryPointContext,
+    outcomes: RequestOutcomes,
+  ) {
     const { store } = context.core;
     const clientWaitUs = shortestClientWaitUs(context.core.model);
     const podTries: Tries = {
@@ -36,8 +40,8 @@ export class ProxyRetries {
       tries,
       ...(ejections && { activePods: (service, entry, pods) => ejections.activePods(service, entry, pods) }),
     });
-    if (model.kind === "nginx") {
-      // nginx tries each upstream server once, which is more attempts than any user waits for.
+    if (model.kind === "passiveBalancer") {
+      // It tries each node once, as nginx does, which is more attempts than any user waits for.
       this.#default = policyOf({ ...model, tries: Infinity, retriesRefusals: true, retriesTimeouts: true });
       return;
     }
@@ -58,7 +62,7 @@ export class ProxyRetries {
 }
 
 function ratesPerProxy(
-  model: IngressModel | NginxModel,
+  model: IngressModel | PassiveBalancerModel,
   context: EntryPointContext,
 ): (service: number) => number {
   const { core } = context;
@@ -72,9 +76,9 @@ function ratesPerProxy(
 }
 
 /** Returns a function that counts the proxies over which the requests are spread. */
-function proxyCounter(model: IngressModel | NginxModel, context: EntryPointContext): () => number {
+function proxyCounter(model: IngressModel | PassiveBalancerModel, context: EntryPointContext): () => number {
   const { core, proxies } = context;
-  if (model.kind === "nginx") {
+  if (model.kind === "passiveBalancer") {
     const chain = core.model.network.entryPoints ?? [];
     const isBehindOneAddress = chain[chain.indexOf(model) - 1]?.kind === "vrrp";
     return () => (isBehindOneAddress ? 1 : model.hosts.filter((host) => context.isUp(host)).length);

@@ -143,7 +143,7 @@ function entriesOf({ network, topology }: Model, { ratePerSecond, inCluster }: T
     const groups =
       point.kind === "dns"
         ? (point.weights ?? [{ centres: point.prefer?.[0] ?? point.centres, weight: 1 }])
-        : (point.kind === "loadBalancer" || point.kind === "nginx" || point.kind === "nodePort") &&
+        : (point.kind === "loadBalancer" || point.kind === "passiveBalancer" || point.kind === "nodePort") &&
           point.centres?.map((centre) => ({ centres: [centre], weight: 1 }));
     if (!groups) continue;
     entries = entries.flatMap(({ centre, rate }) =>

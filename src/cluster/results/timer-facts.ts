@@ -18,7 +18,7 @@ export function timerFacts(
 ): CauseFacts {
   if (kind === "entryPoint") {
     const point = network.entryPoints?.find(({ name }) => `entryPoint/${name}` === object);
-    if (point?.kind === "nodePort" || point?.kind === "nginx") return { uncheckedKind: point.kind };
+    if (point?.kind === "nodePort" || point?.kind === "passiveBalancer") return { uncheckedKind: point.kind };
     if (point?.kind === "bgp") return point.bfd ? { failsOverBy: "bfd" } : { holdUs: point.holdUs };
     return point?.kind === "vrrp" && point.renewDeadlineUs !== undefined ? { failsOverBy: "lease" } : {};
   }

@@ -100,7 +100,7 @@ export class PathTimes {
     this.#paths = centres.map((from) => centres.map((to) => pathOf(from.id, to.id)));
     this.overheadUs = hopsUs(container?.mode) + proxyUs(proxyMode, store.services.length);
     this.proxyCount = entryPoints.filter(({ kind }) =>
-      ["loadBalancer", "nginx", "ingress"].includes(kind),
+      ["loadBalancer", "passiveBalancer", "ingress"].includes(kind),
     ).length;
   }
 

@@ -1,13 +1,16 @@
 /** Refuses the entry points that would carry requests between clusters in a way that is not simulated. */
+import { present } from "../../base/assert.ts";
 import { isPerCluster } from "../../cluster/entry-points/rules/cluster-instances.ts";
 import type { EntryPointModel } from "../../cluster/entry-points/rules/model.ts";
 import type { Problems } from "../../kube/read/problems.ts";
 import { clusterNames, clusterOfCentre, type Topology } from "../../topology/topology.ts";
+import type { EntryPointInput } from "../schema/entry-points.ts";
 import { addProblem, type Place } from "../shape.ts";
 
-/** `place` is the location of the list. */
+/** `chain` is compiled from `stated`, and `place` is the location of that list. */
 export function checkAcrossClusters(
   chain: readonly EntryPointModel[],
+  stated: readonly EntryPointInput[],
   topology: Topology,
   place: Place,
   problems: Problems,
@@ -21,13 +24,15 @@ export function checkAcrossClusters(
       addProblem(place, [position, key], { message, ...(value && { value }) }, problems);
     const backends = namesOf(("centres" in one && one.centres) || []);
     const isSplit = isPerCluster(chain, position);
-    if (!isSplit && backends.length > 1 && (one.kind === "cloudLoadBalancer" || one.kind === "nginx")) {
+    const isConfined = one.kind === "cloudLoadBalancer" || one.kind === "passiveBalancer";
+    if (!isSplit && backends.length > 1 && isConfined) {
+      const statedKind = present(stated[position], "each entry point has an input").kind;
       const reason =
-        one.kind === "nginx"
-          ? "the retries of nginx in another cluster are not simulated"
+        one.kind === "passiveBalancer"
+          ? `the retries of ${statedKind} in another cluster are not simulated`
           : "each cluster has its own cloud load balancer";
       const message = `expected an entry point of kind dns before this one, to choose among the clusters ${backends.join(" and ")}: ${reason}`;
-      report("kind", message, one.kind);
+      report("kind", message, statedKind);
     }
     if (!isSplit || one.hosts.length === 0 || backends.length === 0) continue;
     const hosts = namesOf(one.hosts.map(({ centre }) => centre));

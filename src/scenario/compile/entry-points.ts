@@ -100,7 +100,7 @@ export function compileEntryPoints(
       problems,
     );
   });
-  if (chain.length === input.length) checkAcrossClusters(chain, topology, place, problems);
+  if (chain.length === input.length) checkAcrossClusters(chain, input, topology, place, problems);
   return chain;
 }
 
@@ -141,10 +141,10 @@ function compileEntryPoint(
       return [
         {
           ...base,
-          kind,
+          kind: "passiveBalancer",
           hosts: entryPointHosts(one, centres("in"), topology, at, problems),
           ...(one.to === undefined ? {} : { centres: centres("to") }),
-          connectTimeoutUs: durationUs(one.connectTimeout ?? ENTRY_POINT_DEFAULTS.nginxConnectTimeout),
+          connectTimeoutUs: durationUs(one.connectTimeout ?? ENTRY_POINT_DEFAULTS.passiveConnectTimeout),
           passive: passiveHealthOf(one.ejection ?? {}),
         },
       ];

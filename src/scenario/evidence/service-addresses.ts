@@ -50,7 +50,7 @@ interface UsedAddress {
 }
 
 /** Whether the entry points say nothing about how a request gets to a node. */
-export function leavesAddressesOpen(chain: readonly Pick<EntryPointInput, "kind">[]): boolean {
+export function leavesAddressesOpen(chain: readonly (EntryPointInput | EntryPointModel)[]): boolean {
   return chain.every(({ kind }) => kind === "dns" || kind === "ingress");
 }
 

@@ -212,7 +212,7 @@ export const entryPoint = z.strictObject({
   connectTimeout: optional(
     positiveDuration,
     "For `ingress`, `nginx` and a `loadBalancer` with `redispatch`: how long the proxy waits for an unresponsive backend before it tries the next one (`proxy_connect_timeout`, `timeout connect`). Clients without a `timeout` give up after 5 s. For `ingress`, it overrides the annotations of ingress-nginx.",
-    `${ENTRY_POINT_DEFAULTS.connectTimeout} for ingress, ${ENTRY_POINT_DEFAULTS.nginxConnectTimeout} for nginx, no wait for loadBalancer`,
+    `${ENTRY_POINT_DEFAULTS.connectTimeout} for ingress, ${ENTRY_POINT_DEFAULTS.passiveConnectTimeout} for nginx, no wait for loadBalancer`,
   ),
   tries: optional(
     wholeNumber(1, 100),

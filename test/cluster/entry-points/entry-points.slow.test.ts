@@ -299,7 +299,7 @@ it("a NodePort list loses a dead node's fraction of the requests for as long as 
 describe("nginx in front of the nodes", () => {
   const nginx = (connectTimeoutUs: number): EntryPointModel => ({
     name: "nginx",
-    kind: "nginx",
+    kind: "passiveBalancer",
     hosts: HOSTS.slice(0, 1),
     centres: [PRODUCTION],
     connectTimeoutUs,

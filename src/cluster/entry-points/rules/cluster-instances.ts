@@ -11,7 +11,7 @@ export function isPerCluster(chain: readonly EntryPointModel[], position: number
   const model = chain[position];
   if (model === undefined || position === 0 || model.kind === "dns" || model.kind === "ingress") return false;
   const listsBackends =
-    (model.kind === "loadBalancer" || model.kind === "nginx") && model.centres !== undefined;
+    (model.kind === "loadBalancer" || model.kind === "passiveBalancer") && model.centres !== undefined;
   return !listsBackends || chain.slice(0, position).some(({ kind }) => kind === "dns");
 }
 

@@ -46,10 +46,10 @@ export function checkRecoveryMs({ everyMs, successes }: HealthCheckTiming, rando
 }
 
 /**
- * Returns the detection time for HAProxy's checks, each of which starts one interval after the previous one
- * ended.
+ * Returns the detection time for checks that each start one interval after the previous one ended, as HAProxy's
+ * do.
  */
-export function haproxyDetectionMs(
+export function sequentialCheckDetectionMs(
   { everyMs, timeoutMs, failures }: HealthCheckTiming,
   mode: HostFailureMode,
   random: number,

@@ -117,13 +117,13 @@ export interface LoadBalancerModel extends EntryPointBase {
   readonly connectTimeoutUs?: Micros;
 }
 
-/** A proxy that spreads connections over nodes and has only passive health checks (nginx). */
-export interface NginxModel extends EntryPointBase {
-  readonly kind: "nginx";
+/** A proxy that spreads connections over nodes and has only passive health checks, such as open-source nginx. */
+export interface PassiveBalancerModel extends EntryPointBase {
+  readonly kind: "passiveBalancer";
   /** The centres whose nodes it uses. If undefined, each host uses the nodes of its own centre. */
   readonly centres?: readonly number[];
   /**
-   * How long nginx waits for an unresponsive node before trying the next. If the user gives up first, nginx
+   * How long it waits for an unresponsive node before trying the next. If the user gives up first, it
    * does not count a failure for the node.
    */
   readonly connectTimeoutUs: Micros;
@@ -194,7 +194,7 @@ export type EntryPointModel =
   | BgpEntryPointModel
   | LoadBalancerModel
   | CloudLoadBalancerModel
-  | NginxModel
+  | PassiveBalancerModel
   | NodePortModel
   | IngressModel;
 

@@ -90,14 +90,14 @@ function rulesOnPath(routes: readonly RouteObject[], { host, path }: HttpRequest
   );
   // If one Ingress on this host uses regular expressions, ingress-nginx treats all Ingress paths on the host
   // as regular expressions (buildLocation in template.go).
-  const isNginx = ({ route }: MatchedRule): boolean => route.kind === "Ingress";
-  const byPattern = ofHost.some((one) => isNginx(one) && one.rule.match === "pattern");
+  const isOfIngress = ({ route }: MatchedRule): boolean => route.kind === "Ingress";
+  const byPattern = ofHost.some((one) => isOfIngress(one) && one.rule.match === "pattern");
   const readAs = (one: MatchedRule): RouteRule["match"] =>
-    byPattern && isNginx(one) ? "pattern" : one.rule.match;
+    byPattern && isOfIngress(one) ? "pattern" : one.rule.match;
   return ofHost
     .filter((one) => {
       if (readAs(one) !== "pattern") return hasPath(one.rule, path);
-      const pattern = isNginx(one)
+      const pattern = isOfIngress(one)
         ? patternOf(`^${one.rule.path}`, "i")
         : patternOf(`^(?:${one.rule.path})$`);
       return pattern?.test(path) === true;
