@@ -114,6 +114,7 @@ export function sourcesOf({ sources = [], profiles }: Product): string[] {
   const ofProfiles = profiles.flatMap((profile) => [
     ...profile.sources,
     ...(profile.settingRows ?? []).map(({ source }) => source),
+    ...(profile.peerProbe ? [profile.peerProbe.source] : []),
   ]);
   return [...new Set([...sources, ...ofProfiles])];
 }

@@ -1,8 +1,34 @@
 // Generated from src/products/*/objects.ts by npm run docs.
+import { OBJECTS as argoRollouts } from "../argo-rollouts/objects.ts";
 import { OBJECTS as cloudnativepg } from "../cloudnativepg/objects.ts";
+import { OBJECTS as cockroachdb } from "../cockroachdb/objects.ts";
+import { OBJECTS as elasticsearch } from "../elasticsearch/objects.ts";
+import { OBJECTS as jobset } from "../jobset/objects.ts";
+import { OBJECTS as kafka } from "../kafka/objects.ts";
+import { OBJECTS as keda } from "../keda/objects.ts";
+import { OBJECTS as leaderWorkerSet } from "../leader-worker-set/objects.ts";
+import { OBJECTS as minio } from "../minio/objects.ts";
+import { OBJECTS as mongodb } from "../mongodb/objects.ts";
 import { OBJECTS as patroni } from "../patroni/objects.ts";
+import { OBJECTS as prometheus } from "../prometheus/objects.ts";
+import { OBJECTS as rabbitmq } from "../rabbitmq/objects.ts";
+import { OBJECTS as redis } from "../redis/objects.ts";
+import { OBJECTS as zookeeper } from "../zookeeper/objects.ts";
 
 export const OBJECTS_BY_PRODUCT = {
+  "argo-rollouts": argoRollouts,
   cloudnativepg,
+  cockroachdb,
+  elasticsearch,
+  jobset,
+  kafka,
+  keda,
+  "leader-worker-set": leaderWorkerSet,
+  minio,
+  mongodb,
   patroni,
+  prometheus,
+  rabbitmq,
+  redis,
+  zookeeper,
 };

@@ -7,49 +7,11 @@ import { pathBeside } from "../paths.ts";
 import { type ApplicationProfile, applicationProfile } from "../schema/applications.ts";
 import { addProblem, checkShape } from "../shape.ts";
 import type { BuiltInProfile } from "./built-in-profile.ts";
-import { CASSANDRA } from "./profiles/cassandra.ts";
-import { COCKROACHDB } from "./profiles/cockroachdb.ts";
-import { CONSUL } from "./profiles/consul.ts";
-import { ELASTICSEARCH } from "./profiles/elasticsearch.ts";
-import { ETCD } from "./profiles/etcd.ts";
-import { GALERA } from "./profiles/galera.ts";
-import { INGESTERS } from "./profiles/ingesters.ts";
-import { KAFKA } from "./profiles/kafka.ts";
-import { KAFKA_ZOOKEEPER } from "./profiles/kafka-zookeeper.ts";
-import { LISTED_MEMBERS } from "./profiles/listed-members.ts";
-import { MINIO } from "./profiles/minio.ts";
-import { MONGODB } from "./profiles/mongodb.ts";
-import { MYSQL_REPLICATION } from "./profiles/mysql-replication.ts";
-import { NATS } from "./profiles/nats.ts";
-import { RABBITMQ } from "./profiles/rabbitmq.ts";
-import { REDIS_CLUSTER } from "./profiles/redis-cluster.ts";
-import { REDIS_REPLICATION } from "./profiles/redis-replication.ts";
-import { REDIS_SENTINEL } from "./profiles/redis-sentinel.ts";
-import { VAULT } from "./profiles/vault.ts";
-import { ZOOKEEPER } from "./profiles/zookeeper.ts";
+import { LISTED_MEMBERS } from "./listed-members.ts";
 
 /** Detection tries the profiles in this order. */
 export const BUILT_IN_PROFILES: readonly BuiltInProfile[] = [
   ...Object.values(PROFILES_BY_PRODUCT).flat(),
-  GALERA,
-  MYSQL_REPLICATION,
-  KAFKA,
-  ZOOKEEPER,
-  KAFKA_ZOOKEEPER,
-  ETCD,
-  ELASTICSEARCH,
-  RABBITMQ,
-  REDIS_CLUSTER,
-  REDIS_SENTINEL,
-  REDIS_REPLICATION,
-  MONGODB,
-  CASSANDRA,
-  VAULT,
-  CONSUL,
-  NATS,
-  COCKROACHDB,
-  MINIO,
-  INGESTERS,
   LISTED_MEMBERS,
 ].sort((a, b) => a.rank - b.rank);
 

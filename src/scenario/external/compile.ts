@@ -9,7 +9,6 @@ import type { Service } from "../../kube/api/services.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
 import type { Topology } from "../../topology/topology.ts";
 import { compileProcedures } from "../applications/procedure-table.ts";
-import { RDS_INSTANCE_PROCEDURES } from "../applications/procedures/managed.ts";
 import { addAssumption, KEY } from "../assumptions.ts";
 import type { ObjectContext } from "../compile/objects.ts";
 import { compilePlacedStore } from "../compile/placed-store.ts";
@@ -20,6 +19,7 @@ import type { ExternalInput } from "../schema/external.ts";
 import type { ScenarioSpec } from "../schema/scenario.ts";
 import { addProblem, addUnknown, placeBelow } from "../shape.ts";
 import { EXTERNAL_PRESETS, type ExternalPreset } from "./presets.ts";
+import { RDS_INSTANCE_PROCEDURES } from "./procedures.ts";
 import { withPreset } from "./with-preset.ts";
 
 export function compileExternal(

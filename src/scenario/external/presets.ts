@@ -3,15 +3,15 @@
  * the providers call typical. Only Aurora documents its TTL; the others are from published DNS answers.
  */
 import type { StandbyRegion } from "../../cluster/model/external.ts";
+import type { PlacedStoreInput } from "../schema/placed-store.ts";
+import type { ProcedureRow } from "../schema/procedures.ts";
 import {
   AURORA_PROCEDURES,
   AZURE_POSTGRESQL_PROCEDURES,
   CLOUD_SQL_PROCEDURES,
   RDS_CLUSTER_PROCEDURES,
   RDS_INSTANCE_PROCEDURES,
-} from "../applications/procedures/managed.ts";
-import type { PlacedStoreInput } from "../schema/placed-store.ts";
-import type { ProcedureRow } from "../schema/procedures.ts";
+} from "./procedures.ts";
 
 export interface ExternalPreset {
   readonly title: string;

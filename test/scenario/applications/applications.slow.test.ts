@@ -55,6 +55,7 @@ describe("detection", () => {
       replicationTimeoutUs: _timeout,
       rank: _rank,
       settingRows: _settingRows,
+      peerProbe: _peerProbe,
       ...spec
     } of BUILT_IN_PROFILES) {
       applicationProfile.parse({

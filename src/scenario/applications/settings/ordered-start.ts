@@ -4,63 +4,26 @@
  */
 
 import { type Readiness, ROLES } from "../../../cluster/applications/rules/model.ts";
-import { podSpecOf } from "../../../kube/rules/workload-kinds.ts";
 import { endsWithPod } from "../data-storage.ts";
-import { ON } from "./reader.ts";
 import { type Finding, minorityOf, type SettingRow, type Store } from "./row.ts";
 
-/** Every check but `ping` needs a node that has booted, and the listeners open only then. */
-const RABBITMQ_HAS_BOOTED =
-  /check_(running|local_alarms|alarms|port_|protocol_|virtual_hosts)|node_health_check|await_startup|rabbitmq(ctl|-diagnostics)( -\S+)* status|\/api\/(health|aliveness)|^tcpSocket (1?567[12]|amqp|management)/;
+/** The probes of a product that succeed only when a pod has found other members. */
+export interface PeerProbe {
+  /** Matches the command, the path or the port of such a probe. */
+  readonly pattern: RegExp;
+  readonly source: string;
+  /** What the probe can wait for. The first that applies counts. Without it, the probe needs a quorum. */
+  waitsFor?(store: Store): readonly Readiness[];
+}
 
-/** Khepri is the default metadata store since 4.2, which is older than what the tags without a minor version stand for. */
-const WITH_KHEPRI = /rabbitmq($|:(4\.([2-9]|\d\d)|4(?![.\d])|[5-9]\b|latest|management|alpine))/;
-
-export const ORDERED_START_ROWS: readonly SettingRow[] = [
-  {
-    profiles: ["rabbitmq"],
-    source: "https://www.rabbitmq.com/docs/clustering#restarting-readiness-probes",
-    find(store) {
-      const { own, members } = store;
-      const hasKhepri =
-        own.has(/feature_flags\W.*(?<!-)\bkhepri_db/i) ||
-        members.some(({ workload }) =>
-          podSpecOf(workload.object)?.containers.some(({ image }) => WITH_KHEPRI.test(image)),
-        );
-      if (hasKhepri) return waiting(store, RABBITMQ_HAS_BOOTED, "quorumAtStart");
-      const isForced =
-        own.word("force_boot", ON) !== undefined || own.has(/rabbitmqctl force_boot|\/force_load\b/);
-      return !isForced && waiting(store, RABBITMQ_HAS_BOOTED, "peer");
-    },
-  },
-  needingQuorum(
-    "etcd",
-    /endpoint health|etcd\/healthcheck\.sh|\/(health|readyz)\b(?!.*(serializable=true|exclude=linearizable))/,
-    "https://github.com/etcd-io/etcd-operator/issues/130",
-  ),
-  needingQuorum(
-    "cockroachdb",
-    /\/health\?ready=1/,
-    "https://github.com/cockroachdb/cockroach-operator/issues/470",
-  ),
-  needingQuorum(
-    "nats",
-    /\/healthz(?!.*js-(server-only|enabled))/,
-    "https://github.com/nats-io/k8s/issues/1040",
-  ),
-  needingQuorum("consul", /\/v1\/status\/leader.*grep/, "https://github.com/hashicorp/consul-k8s"),
-  needingQuorum(
-    "elasticsearch",
-    /_cluster\/health(?!.*local=true)/,
-    "https://github.com/elastic/cloud-on-k8s/issues/2248",
-  ),
-];
-
-function needingQuorum(profile: string, probe: RegExp, source: string): SettingRow {
+export function orderedStartRow({ pattern, source, waitsFor }: PeerProbe): SettingRow {
   return {
-    profiles: [profile],
     source,
-    find: (store) => waiting(store, probe, "quorum") || waiting(store, probe, "quorumAtStart"),
+    find: (store) =>
+      (waitsFor?.(store) ?? ["quorum", "quorumAtStart"])
+        .values()
+        .map((readiness) => waiting(store, pattern, readiness))
+        .find((finding) => finding !== false),
   };
 }
 

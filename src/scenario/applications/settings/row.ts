@@ -12,8 +12,6 @@ import type { Workload } from "../workloads.ts";
 import type { Connection, SettingsText } from "./reader.ts";
 
 export interface SettingRow {
-  /** Without them, the row applies to every profile. */
-  readonly profiles?: readonly string[];
   /** Set if it also applies to a workload with this image that has no profile. */
   readonly image?: RegExp;
   readonly source: string;
@@ -190,6 +188,26 @@ export function ifSet(
 ): Finding | undefined {
   const value = text.word(pattern, words);
   return value === undefined ? undefined : finding(`${name}=${value}`);
+}
+
+/** Returns a finding if a Raft group tolerates fewer lost pods than the cluster. */
+export function smallerGroup(store: Store, setting: string, size: number): Finding[] {
+  if (size < 1 || minorityOf(size) >= minorityOf(store.voters)) return [];
+  const tolerates = minorityOf(size);
+  const effect = `the loss of ${tolerates + 1} of the pods can stop it`;
+  return [mayStop(store, { setting, effect, after: "podLoss", tolerates })];
+}
+
+export function staysWithPrimary(setting: string): Finding {
+  return stops(setting, "that client does not follow a new primary");
+}
+
+/** For a setting that stops only some shards, or only if certain pods are lost. */
+export function doubting(find: (store: Store) => Finding | false | undefined): SettingRow["find"] {
+  return (store) => {
+    const finding = find(store);
+    return finding && mayStop(store, finding);
+  };
 }
 
 /** How many members a Raft group of this size can lose. */

@@ -13,26 +13,11 @@ import type { Facts } from "../../evidence/facts.ts";
 import type { ApplicationSettings, RiskInput } from "../../schema/applications.ts";
 import { BUILT_IN_PROFILES, builtInProfile } from "../registry.ts";
 import type { Workload } from "../workloads.ts";
-import { KAFKA_ROWS, NATS_ROWS, RABBITMQ_ROWS } from "./brokers.ts";
-import { COMMON_ROWS, COORDINATION_ROWS, SHARDED_ROWS } from "./clusters.ts";
-import { MONGODB_ROWS, MYSQL_ROWS, REDIS_ROWS } from "./databases.ts";
-import { ORDERED_START_ROWS } from "./ordered-start.ts";
+import { COMMON_ROWS } from "./common.ts";
+import { orderedStartRow } from "./ordered-start.ts";
 import { SettingsText } from "./reader.ts";
 import type { Finding, SettingDoubt, SettingRow, Store } from "./row.ts";
 import { VOLUME_ROWS } from "./volumes.ts";
-
-const ROWS = [
-  MYSQL_ROWS,
-  MONGODB_ROWS,
-  REDIS_ROWS,
-  KAFKA_ROWS,
-  RABBITMQ_ROWS,
-  NATS_ROWS,
-  SHARDED_ROWS,
-  COORDINATION_ROWS,
-  COMMON_ROWS,
-  ORDERED_START_ROWS,
-].flat();
 
 type Members = readonly Pick<Store["members"][number], "workload" | "role">[];
 
@@ -54,10 +39,8 @@ export function withStoreSettings(
   stated: ApplicationSettings,
   facts: Facts | undefined,
 ): AppliedSettings {
-  const rows = [
-    ...(builtInProfile(profile)?.settingRows ?? []),
-    ...ROWS.filter(({ profiles = [profile] }) => profiles.includes(profile)),
-  ];
+  const { settingRows = [], peerProbe } = builtInProfile(profile) ?? {};
+  const rows = [...settingRows, ...COMMON_ROWS, ...(peerProbe ? [orderedStartRow(peerProbe)] : [])];
   return applied(rows, members, rule, stated, profile, facts);
 }
 
@@ -83,7 +66,7 @@ export function risksOfInstance(workload: Workload): readonly RiskInput[] {
 }
 
 function rowsForImages(members: Members): SettingRow[] {
-  const rows = new Set([...BUILT_IN_PROFILES.flatMap(({ settingRows = [] }) => settingRows), ...ROWS]);
+  const rows = new Set(BUILT_IN_PROFILES.flatMap(({ settingRows = [] }) => settingRows));
   return [...rows].filter(({ image }) =>
     members.some(({ workload }) => image?.test(workload.images[0] ?? "")),
   );

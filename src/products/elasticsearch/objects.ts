@@ -1,0 +1,5 @@
+import type { ProductObjects } from "../../kube/read/products.ts";
+import { ECK_ELASTICSEARCH, ECK_KIBANA } from "./eck.ts";
+import { OPENSEARCH_CLUSTERS } from "./opensearch.ts";
+
+export const OBJECTS: ProductObjects = { operators: [ECK_ELASTICSEARCH, ECK_KIBANA, ...OPENSEARCH_CLUSTERS] };

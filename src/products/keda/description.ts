@@ -1,0 +1,9 @@
+import type { Description } from "../description.ts";
+
+export const DESCRIPTION: Description = {
+  title: "KEDA",
+  category: "operator",
+  summary: "A ScaledObject, as the HorizontalPodAutoscaler that KEDA creates for it",
+  names: /(?<![a-z])keda|ScaledObject/i,
+  sources: ["https://github.com/kedacore/keda: apis/keda/v1alpha1/scaledobject_types.go"],
+};

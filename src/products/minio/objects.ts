@@ -1,0 +1,4 @@
+import type { ProductObjects } from "../../kube/read/products.ts";
+import { MINIO_TENANT } from "./operator.ts";
+
+export const OBJECTS: ProductObjects = { operators: [MINIO_TENANT] };

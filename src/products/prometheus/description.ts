@@ -1,0 +1,9 @@
+import type { Description } from "../description.ts";
+
+export const DESCRIPTION: Description = {
+  title: "Prometheus operator",
+  category: "operator",
+  summary: "The pods of Prometheus and Alertmanager",
+  names: /alertmanager|monitoring\.coreos\.com/i,
+  sources: ["https://github.com/prometheus-operator/prometheus-operator"],
+};
