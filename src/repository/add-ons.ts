@@ -10,24 +10,20 @@
  */
 
 import type { YamlDocument } from "../kube/read/yaml-document.ts";
+import { ALL_SIGNS } from "../scenario/applications/signs.ts";
 import { namespaceOf, textAt } from "./deployers/context.ts";
 import { isWorkloadKind } from "./environments.ts";
 import type { ChartSource } from "./types.ts";
 
 const ADD_ON_CHARTS: ReadonlySet<string> = new Set([
   // Metrics, logs and dashboards. The charts that feed an autoscaler, such as metrics-server, are not among them.
-  "alertmanager",
+  ...ALL_SIGNS.flatMap(({ monitoring }) => monitoring?.charts ?? []),
   "alloy",
   "fluent-bit",
   "grafana",
   "headlamp",
-  "kube-prometheus-stack",
   "kube-state-metrics",
   "kubernetes-dashboard",
-  "loki",
-  "loki-stack",
-  "prometheus",
-  "prometheus-node-exporter",
   "promtail",
   "tempo",
   // They write Secrets, which outlast them.

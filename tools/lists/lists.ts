@@ -14,7 +14,16 @@ import { FIX_TABLE, fixTable } from "./fix-table.ts";
 export const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 
 /** The files that a product's folder can have for the stages. Each exports its name in capitals. */
-export const FACETS = ["description", "objects", "profiles", "copies", "edits", "advice", "fixes"] as const;
+export const FACETS = [
+  "description",
+  "objects",
+  "profiles",
+  "signs",
+  "copies",
+  "edits",
+  "advice",
+  "fixes",
+] as const;
 
 interface List {
   /** Relative to the repository, like `members`. */

@@ -2,6 +2,7 @@
  * Decides from the input whether a Service or worker is auxiliary. A wrong "auxiliary" hides an outage, so any sign of
  * a user outweighs the evidence.
  */
+
 import type { Importance } from "../../base/check/result.ts";
 import { parseSubject, qualifiedName } from "../../base/metrics/subject.ts";
 import type { Container } from "../../kube/api/containers.ts";
@@ -19,15 +20,18 @@ import {
 import { targetContainer } from "../../kube/rules/target-ports.ts";
 import { isWorkload, podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
 import { imageName } from "../../scenario/applications/data-stores.ts";
+import { anySign, MONITORING_NAME } from "../../scenario/applications/signs.ts";
 import type { CheckedCluster } from "../cluster.ts";
 import type { Grouping } from "../groups.ts";
 import { type Use, usesByService } from "./users.ts";
 
 const HEALTH_PORT =
   /^(?:(?:https?|tcp)-)?(?:health(?:z|-?check)?|live(?:z|ness)|read(?:yz|iness)|probes?|pprof|debug|diag(?:nostics?)?)(?:-?(?:port|probe))?$/;
+const PRODUCT_DASHBOARD = anySign(({ dashboards }) => dashboards);
 /** Dashboards and consoles for administrators. They are often exposed, but not to the users of an application. */
-const DASHBOARD =
-  /^(?:grafana|kibana|hubble-ui|longhorn-ui|adminer|pgadmin4|phpmyadmin|mongo-express|redis-commander|redisinsight|kafka-ui|kafdrop|akhq|flower|swagger-ui|headlamp|kiali|kube-ops-view|goldilocks|wego-app|karma|opensearch-dashboards)$/;
+const DASHBOARD = new RegExp(
+  `^(?:grafana|hubble-ui|adminer|flower|swagger-ui|headlamp|kube-ops-view|goldilocks|wego-app|karma|${PRODUCT_DASHBOARD})$`,
+);
 /** The Kubernetes Dashboard's images are called `dashboard`, as those of applications are. */
 const DASHBOARD_IMAGE = /(?:^|\/)(?:kubernetesui|gethomepage)\//;
 const CONTROLLER_NAME = /(?:^|-)(?:operator|controller|controller-manager)$/;
@@ -36,7 +40,7 @@ const PROXY_NAME = /ingress|gateway|proxy|nginx|traefik|kong|envoy/;
 /** The values of `app.kubernetes.io/part-of` for controllers that consist of several workloads. */
 const CONTROLLER_SYSTEMS = ["argocd", "flux"];
 /** The values of `app.kubernetes.io/name` for the stores of metrics, logs and traces, and for their caches and gateways. */
-const MONITORING_SYSTEM = /^(?:loki|thanos|mimir|prometheus|alertmanager|victoria-metrics|jaeger)(?:-|$)/;
+const MONITORING_SYSTEM = new RegExp(`^(?:${MONITORING_NAME}|thanos|victoria-metrics|jaeger)(?:-|$)`);
 /** Programs that no request of a user passes through, unless a route leads to them. */
 const TOOLS = [
   // Exporters of metrics

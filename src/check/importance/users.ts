@@ -8,6 +8,7 @@ import { Problems } from "../../kube/read/problems.ts";
 import type { YamlDocument } from "../../kube/read/yaml-document.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
 import { textAt } from "../../repository/deployers/context.ts";
+import { anySign, MONITORING_NAME } from "../../scenario/applications/signs.ts";
 import { addressesIn } from "../../scenario/evidence/addresses.ts";
 import { runs, TELEMETRY_KEY } from "../../scenario/evidence/infer-calls.ts";
 import { serviceGraph } from "../../scenario/evidence/service-graph.ts";
@@ -41,9 +42,11 @@ const ROUTE_KIND = /Route(?:TCP|UDP)?$|^(?:VirtualService|HTTPProxy|Mapping)$/;
 const BACKEND_KEYS = ["name", "host", "service"];
 const BACKEND = /^(?:\w+:\/\/)?([\w-]+)(?:\.([\w-]+)(?:\.svc(?:\..*)?)?)?(?::\d+)?$/;
 
+const MONITORING_WORD = anySign(({ monitoring }) => monitoring?.imageWords);
 /** Only the image shows a monitoring system: a workload named `fee-collector` or `confluent-kafka` is none. */
-const MONITORING_IMAGE =
-  /(?<![a-z])(?:otel(?:col)?|opentelemetry|jaeger(?:tracing)?|zipkin|statsd|datadog(?:hq)?|fluent(?:d|bit)?|grafana|logstash|prom|prometheus|alertmanager|loki|tempo|mimir|victoriametrics)(?![a-z])/;
+const MONITORING_IMAGE = new RegExp(
+  `(?<![a-z])(?:otel(?:col)?|opentelemetry|jaeger(?:tracing)?|zipkin|statsd|datadog(?:hq)?|fluent(?:d|bit)?|grafana|logstash|tempo|victoriametrics|${MONITORING_NAME}|${MONITORING_WORD})(?![a-z])`,
+);
 
 interface Reference {
   readonly namespace: unknown;

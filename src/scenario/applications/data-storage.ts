@@ -1,19 +1,19 @@
 /** Finds where the pods of a store keep its data. */
+
 import type { DataStorage } from "../../cluster/applications/rules/model.ts";
 import type { Volume } from "../../kube/api/pods.ts";
 import { ANNOTATION_OPERATOR } from "../../kube/api/well-known.ts";
 import { podSpecOf } from "../../kube/rules/workload-kinds.ts";
+import { anySign, STORE_SIGNS } from "./signs.ts";
 import { hasImage, type Workload } from "./workloads.ts";
 
-/** Vault's storage stanza. */
-const REMOTE_STORAGE = /\bstorage +"(?!raft|file|inmem)/;
+const REMOTE_STORAGE = STORE_SIGNS.flatMap(({ remoteStorage }) => remoteStorage ?? []);
 /** These brokers keep no messages unless they are configured to. */
-const MAY_STORE_NOTHING = "(^|/)(nats|emqx|(eclipse-)?mosquitto)$";
+const MAY_STORE_NOTHING = `(^|/)${anySign(({ store }) => store?.storesNothingByDefault && store.images)}$`;
 /** These match a mount path, or the name of a volume whose mounts are unknown, as in a reduced copy of the manifests. */
 const NEVER_DATA = /^\/(dev|etc|proc|run|sys|var\/run)(\/|$)|backup|dump|initdb|localtime/;
 /** Where the official images of the most common products keep their data. */
-const DATA_DIRECTORY =
-  /^\/(var\/lib\/(postgresql\/data|mysql|rabbitmq)|data\/db|bitnami\/(postgresql|mysql|mariadb|mongodb))(\/|$)/;
+const DATA_DIRECTORY = new RegExp(`^${anySign(({ store }) => store?.dataDirectories)}(/|$)`);
 const SCRATCH =
   /^\/opt\/bitnami\/|(^|[-/])(te?mp|d?shm|run|pid|sockets?|log|cache|conf|config|conf\.d|scripts|plugins|certs|tls)(-(dir|volume))?\/?$/;
 
@@ -21,7 +21,7 @@ const SCRATCH =
 export function dataStorageOf(workload: Workload): DataStorage | undefined {
   const { object, reader } = workload;
   const text = reader.textOf(object);
-  if (text.has(REMOTE_STORAGE)) return undefined;
+  if (REMOTE_STORAGE.some((setting) => text.has(setting))) return undefined;
   const volumes = dataVolumesOf(workload);
   if (volumes.some((one) => one.claimName ?? one.volumeClaimTemplate ?? one.disk)) return "volume";
   // Operators use an emptyDir if their resource names no other storage.

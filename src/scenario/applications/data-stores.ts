@@ -1,38 +1,14 @@
 /** Recognises programs whose pods each keep their own data unless they are set up as a cluster. */
+
 import type { PodSpec } from "../../kube/api/pods.ts";
+import { anySign, type DataStoreKind, STORE_SIGNS } from "./signs.ts";
 
-/**
- * - `database`: a database, broker or object store, whose data its clients need.
- * - `cache`: a store that is commonly run without persistence.
- * - `other`: a tool with local data that is no application's data store, such as a monitoring system.
- */
-export type DataStoreKind = "database" | "cache" | "other";
-
-const named = (...words: string[]): RegExp => new RegExp(`(^|[-_])(${words.join("|")})($|[-_\\d])`);
-
-/** The images, by their last path segment, and the default ports of each kind. */
-const KINDS: readonly { kind: DataStoreKind; image: RegExp; ports: readonly number[] }[] = [
-  { kind: "cache", image: named("redis|valkey|keydb|dragonfly|memcached"), ports: [6379, 11_211] },
-  {
-    kind: "database",
-    image: named(
-      "postgres(ql)?|postgis|pgvector|timescaledb|mysql|mariadb|percona|mssql|oracle|cockroach(db)?|db|database",
-      "mongo(db)?|documentdb|dynamodb|cassandra|scylla|couchdb|couchbase|neo4j|clickhouse|influxdb",
-      "elasticsearch|opensearch|solr|meilisearch|typesense|qdrant|weaviate|milvus|chroma|etcd|zookeeper",
-      "minio|rabbitmq|kafka|redpanda|nats|activemq|artemis|mosquitto|emqx|pulsar",
-    ),
-    // PostgreSQL, MySQL, SQL Server, MongoDB, AMQP, Kafka, ZooKeeper and Cassandra.
-    ports: [5432, 3306, 1433, 27_017, 5672, 9092, 2181, 9042],
-  },
-  {
-    kind: "other",
-    image: named(
-      "consul|vault|nfs|jenkins|gitea",
-      "prometheus|alertmanager|loki|tempo|grafana|jaeger|all-in-one|zipkin|mailhog|mailpit|localstack",
-    ),
-    ports: [],
-  },
-];
+/** The images, by their last path segment, and the default ports of each kind. A name such as `redis-db` is of the first that matches. */
+const KINDS = (["cache", "database", "other"] as const).map((kind) => ({
+  kind,
+  image: new RegExp(`(^|[-_])${anySign(({ store }) => store?.kind === kind && store.images)}($|[-_\\d])`),
+  ports: STORE_SIGNS.flatMap((store) => (store.kind === kind && store.ports) || []),
+}));
 /** Stateless companions that are named after a data store. */
 const COMPANIONS =
   /exporter|operator|proxy|bouncer|pgpool|router|client|[-_](ui|api|meta|box|cli|tools|backup|admin|express|commander|dashboards?|adapter|reloader|injector|k8s)$/;

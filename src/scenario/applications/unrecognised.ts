@@ -1,12 +1,14 @@
 /** Finds the StatefulSets and data stores that may need a quorum or a primary although no profile recognises them. */
+
 import { podSpecOf } from "../../kube/rules/workload-kinds.ts";
 import { dataStoreKind } from "./data-stores.ts";
 import type { FoundApplication } from "./detect.ts";
 import { mayBeQuorum } from "./peers.ts";
+import { anySign } from "./signs.ts";
 import { hasImage, type Workload } from "./workloads.ts";
 
 /** Applications that run as a StatefulSet although their replicas work on their own. */
-const INDEPENDENT = "(^|/)(prometheus|alertmanager|memcached)$";
+const INDEPENDENT = `(^|/)${anySign(({ store }) => store?.hasIndependentReplicas && store.images)}$`;
 const NAMED_MAX = 5;
 
 /** Returns the assumption that is made for them, or undefined if there are none. */

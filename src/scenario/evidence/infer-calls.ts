@@ -5,6 +5,7 @@ import type { WorkloadObject } from "../../kube/api/workloads.ts";
 import type { Setting } from "../../kube/read/pod-configuration.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
 import { dataStoreKind, imageName } from "../applications/data-stores.ts";
+import { anySign, MONITORING_NAME } from "../applications/signs.ts";
 import { keyOfAny } from "../applications/workloads.ts";
 import { type Address, addressesIn } from "./addresses.ts";
 import { withoutCycles } from "./call-chains.ts";
@@ -25,15 +26,21 @@ export interface InferredCalls {
   readonly cyclic: readonly InferredCall[];
 }
 
-export const TELEMETRY_KEY =
-  /otel|otlp|jaeger|zipkin|trac(?:e|ing)|statsd|metric|telemetry|sentry|datadog|(?<![a-z])(?:apm|dd|logs?|logging)(?![a-z])|collector|alertmanager/i;
-const TELEMETRY_SERVICE =
-  /otel|opentelemetry|jaeger|zipkin|statsd|datadog|fluent|grafana|logstash|pushgateway|collector|prometheus|alertmanager|loki|tempo(?!r)|mimir/;
+const MONITORING_WORD = anySign(({ monitoring }) => monitoring?.settingWords);
+export const TELEMETRY_KEY = new RegExp(
+  `otel|otlp|jaeger|zipkin|trac(?:e|ing)|statsd|metric|telemetry|sentry|datadog|(?<![a-z])(?:apm|dd|logs?|logging)(?![a-z])|collector|${MONITORING_WORD}`,
+  "i",
+);
+const TELEMETRY_SERVICE = new RegExp(
+  `otel|opentelemetry|jaeger|zipkin|statsd|datadog|fluent|grafana|logstash|pushgateway|collector|tempo(?!r)|${MONITORING_NAME}`,
+);
 /** An address that a program only hands to others: to the pods that it injects into, or to browsers. */
 const PASSED_ON_KEY = /inject|cors|origin|redirect|external|public/i;
+const WATCHER = anySign(({ monitoring }) => monitoring?.watchers);
 /** These programs name the Services that they watch or feed, and keep serving without them. */
-const MONITOR_IMAGE =
-  /(?:^|\/)(?:prometheus|alertmanager|grafana|[\w-]*exporter|opentelemetry-collector[\w-]*|vmagent|alloy|promtail|fluent[\w-]*)(?:[:@]|$)/;
+const MONITOR_IMAGE = new RegExp(
+  String.raw`(?:^|/)(?:${WATCHER}|grafana|[\w-]*exporter|opentelemetry-collector[\w-]*|vmagent|alloy|promtail|fluent[\w-]*)(?:[:@]|$)`,
+);
 
 /** The clients of a cache and of a feature flag server fall back to the source or to a default. */
 const FALLBACK_SERVICE = /memcached|flagd|unleash/;

@@ -7,22 +7,28 @@
  *
  * For example, `until nc -z hints 8080; do sleep 2; done` waits, whereas `for i in 1 2 3; do nc -z hints 8080; done; true` does not.
  */
+
 import { nameText } from "../../base/words.ts";
 import type { HiddenDependency } from "../../cluster/model/dependencies.ts";
 import type { Service } from "../../kube/api/services.ts";
 import type { WorkloadObject } from "../../kube/api/workloads.ts";
 import type { PodConfiguration } from "../../kube/read/pod-configuration.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { anySign } from "../applications/signs.ts";
 import { addressesIn } from "./addresses.ts";
 import type { Evidence } from "./hosts.ts";
 import { type InitWait, namedWaitsOf } from "./named-services.ts";
 import { nameOf, type ServiceGraph } from "./service-graph.ts";
 
+const STORE_CLIENT = anySign(({ clients }) => clients);
 /** The programs with which scripts probe a Service. Bitnami's scripts have functions such as `postgresql_remote_execute`. */
-const CLIENT =
-  /\b(?:nc|ncat|netcat|curl|wget|pg_isready|psql|\w+_remote_execute|redis-cli|mongosh|grpc[\w-]*|dockerize|wait-?(?:for|4x)[\w-]*)\b|\/dev\/tcp\//;
+const CLIENT = new RegExp(
+  String.raw`\b(?:nc|ncat|netcat|curl|wget|${STORE_CLIENT}|\w+_remote_execute|grpc[\w-]*|dockerize|wait-?(?:for|4x)[\w-]*)\b|/dev/tcp/`,
+);
 /** Services have these names too, so they count as a program only before an option. */
-const MYSQL_CLIENT = /\b(?:mysql|mariadb)[\w-]* +(?:\w+ +)?-/;
+const AMBIGUOUS_CLIENT = new RegExp(
+  String.raw`\b${anySign(({ ambiguousClients }) => ambiguousClients)}[\w-]* +(?:\w+ +)?-`,
+);
 /** The name of a Service resolves even without pods, unless it is headless. */
 const LOOKUP = /\b(?:nslookup|dig|getent)\b/;
 const LOOP = /\b(?:until|while)\s/;
@@ -70,7 +76,7 @@ function probedBy(script: string, workload: WorkloadObject, graph: ServiceGraph)
   )
     .filter(({ service, lineIndex }) => {
       const line = lines[lineIndex] ?? "";
-      return CLIENT.test(line) || MYSQL_CLIENT.test(line) || (service.headless && LOOKUP.test(line));
+      return CLIENT.test(line) || AMBIGUOUS_CLIENT.test(line) || (service.headless && LOOKUP.test(line));
     })
     .map(({ service }) => service);
   return [...new Set(services)];

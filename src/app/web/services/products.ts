@@ -1,16 +1,14 @@
 /** The products that a row can be, under the names by which people look for them. */
+
 import { BUILT_IN_PROFILES } from "../../../scenario/applications/registry.ts";
+import { PROFILE_SIGNS } from "../../../scenario/applications/signs.ts";
 import type { Product } from "./messages.ts";
 
 export const STATELESS = "stateless";
 
 /** These profiles are titled after what replicates a database, or in words that only fit a sentence. */
-const LABELS: Readonly<Record<string, string>> = {
-  patroni: "PostgreSQL with Patroni",
-  cloudnativepg: "PostgreSQL with CloudNativePG",
-  galera: "MySQL or MariaDB with Galera",
-  "mysql-replication": "MySQL or MariaDB replication",
-  elasticsearch: "Elasticsearch or OpenSearch",
+const LABELS: Readonly<Record<string, string | undefined>> = {
+  ...Object.fromEntries(PROFILE_SIGNS.map(({ name, label }) => [name, label])),
   "listed-members": "Other store with a quorum",
 };
 

@@ -2,10 +2,12 @@
  * Finds where the manifests are silent about dependencies. A missing call makes a Service look safer than it is,
  * so each of these is stated as an assumption.
  */
+
 import type { Service } from "../../../kube/api/services.ts";
 import type { WorkloadObject } from "../../../kube/api/workloads.ts";
 import type { PodConfiguration, Setting } from "../../../kube/read/pod-configuration.ts";
 import { managedBy } from "../../../kube/rules/workload-kinds.ts";
+import { anySign } from "../../applications/signs.ts";
 import { addressesIn, isComment } from "../../evidence/addresses.ts";
 import { type InferredCalls, isDataStore, isMonitoring } from "../../evidence/infer-calls.ts";
 import { nameOf, type ServiceGraph } from "../../evidence/service-graph.ts";
@@ -75,12 +77,20 @@ export function unknownStores(graph: ServiceGraph, described: readonly Setting[]
   });
 }
 
-const STORE_VARIABLE =
-  /(?:^|_)(?:db|database|datasource|pg|postgres(?:ql)?|mysql|mariadb|mongo(?:db)?|redis|valkey|kafka|rabbitmq|amqp|elasticsearch)_?(?:host(?:name)?|addr(?:ess)?|ur[il]|dsn|endpoint|(?:bootstrap_)?servers?|brokers?|connection_?string)$/i;
-const STORE_URL =
-  /\b(?:postgres(?:ql)?|mysql|mariadb|sqlserver|mongodb|rediss?|amqps?|nats)(?:\+\w+)?:\/\/(?:[^\s/@]*@)?[a-z0-9][\w.-]*(?:[:/,;?"'\s]|$)(?![^\s/]*@)/i;
-/** A host with the default port of PostgreSQL, MySQL, SQL Server, MongoDB, Redis, AMQP or Kafka. */
-const STORE_PORT = /\w:(?:5432|3306|1433|27017|6379|5672|9092)(?![\w.])/;
+const STORE_WORD = `db|database|datasource|${anySign(({ addresses }) => addresses?.variables)}`;
+const STORE_VARIABLE = new RegExp(
+  `(?:^|_)(?:${STORE_WORD})_?(?:host(?:name)?|addr(?:ess)?|ur[il]|dsn|endpoint|(?:bootstrap_)?servers?|brokers?|connection_?string)$`,
+  "i",
+);
+const STORE_SCHEME = anySign(({ addresses }) => addresses?.schemes);
+const STORE_URL = new RegExp(
+  String.raw`\b${STORE_SCHEME}(?:\+\w+)?://(?:[^\s/@]*@)?[a-z0-9][\w.-]*(?:[:/,;?"'\s]|$)(?![^\s/]*@)`,
+  "i",
+);
+/** A host with the default port of a store. */
+const STORE_PORT = new RegExp(
+  String.raw`\w:${anySign(({ addresses, store }) => addresses && store?.ports)}(?![\w.])`,
+);
 /** A store in the pod itself, or an address that is put together from other variables. */
 const NOT_REMOTE = /localhost|127\.0\.0\.1|0\.0\.0\.0|sqlite|^(?:file:|\/)|:h2:|\$[({A-Z]|\{\{/;
 

@@ -6,6 +6,7 @@ import type { Model } from "../../../cluster/model/model.ts";
 import { podSpecOf } from "../../../kube/rules/workload-kinds.ts";
 import { imageName } from "../../applications/data-stores.ts";
 import { settingsOf } from "../../applications/detect.ts";
+import { isProfileOfCache } from "../../applications/signs.ts";
 import { standaloneApplication } from "../../applications/single-stores.ts";
 import { unrecognised } from "../../applications/unrecognised.ts";
 import { designStoreOf } from "../../designs/stores.ts";
@@ -110,7 +111,7 @@ export function studyStores(model: Model, facts: ClusterFacts, sites: readonly S
     const mode = isModeGuessed ? usualMode(replicas, sites) : "async";
     const usual = { mode: isMajority ? "majority" : mode, lag: LAG } as const;
     const replication = serves === "primary" && replicas > 1 ? { ...usual, ...stated } : undefined;
-    const isCache = profile?.startsWith("redis") === true;
+    const isCache = profile !== undefined && isProfileOfCache(profile);
     return {
       of,
       application,

@@ -5,39 +5,39 @@
  * A text is a store's if it has a product or a word for a database, and no word for a tool. Any other word is ignored.
  * "orders-db", "Oracle RAC" and "Kundendatenbank" are stores, and "postgres-exporter" and "db-migrator" are not.
  */
+import { present } from "../../../base/assert.ts";
 import { isDataStoreName } from "../../applications/data-stores.ts";
+import { OTHER_DATABASE_WORDS } from "../../applications/other-stores.ts";
+import { PROFILE_SIGNS } from "../../applications/signs.ts";
 
+const PROFILE_BY_WORD: ReadonlyMap<string, string> = new Map(
+  PROFILE_SIGNS.flatMap(({ name, words = [] }) => words.map((word) => [word, name] as const)),
+);
 /** The most common way to replicate each product whose profile has another name. */
-export const USUAL_PROFILES: ReadonlyMap<string, string> = new Map([
-  ["postgres", "patroni"],
-  ["postgresql", "patroni"],
-  ["pg", "patroni"],
-  ["mysql", "mysql-replication"],
-  ["mariadb", "mysql-replication"],
-  ["mongo", "mongodb"],
-  ["redis", "redis-sentinel"],
-  ["valkey", "redis-sentinel"],
-  ["elasticache", "redis-sentinel"],
-  ["confluent", "kafka"],
-  ["opensearch", "elasticsearch"],
-]);
-
-/** The products whose profile has their name. A row named "vault" is as often an archive of documents. */
-const OWN_PROFILES =
-  "patroni galera mongodb cassandra cockroachdb elasticsearch kafka rabbitmq nats minio zookeeper etcd".split(
-    " ",
-  );
+export const USUAL_PROFILES: ReadonlyMap<string, string> = new Map(
+  [...PROFILE_BY_WORD].filter(([word, profile]) => word !== profile),
+);
 /** The profiles that a name can give. */
-export const GUESSED_PROFILES = [...new Set([...USUAL_PROFILES.values(), ...OWN_PROFILES])].sort();
-/** A store without a profile of its own gets that of the most common database with a primary and standbys. */
-export const GENERAL_PROFILE = "patroni";
+export const GUESSED_PROFILES = [...new Set(PROFILE_BY_WORD.values())].sort();
+/** The profile of a store that has none of its own. */
+export const GENERAL_PROFILE = present(
+  PROFILE_SIGNS.find(({ isFallback }) => isFallback),
+  "a fallback profile",
+).name;
+/** The word that each short form stands for. */
+export const ABBREVIATIONS: ReadonlyMap<string, string> = new Map(
+  PROFILE_SIGNS.flatMap(({ abbreviations = {} }) => Object.entries(abbreviations)),
+);
+const ABBREVIATED_CLUSTER = new RegExp(
+  `\\b(?:${[...ABBREVIATIONS.keys()].join("|")})(?=[ -]?(?:集群|cluster))`,
+);
 
 /** These match a whole word, or the last part of a compound. */
 const STORE_WORD = anyWord(
   "[a-z]{3,}db|db|r?dbms|rds|(?:pg|ms|no|td)?sql|sqlserver|[a-z]*mq|бд|субд",
   // Host names such as SQLPRD01.
   "(?:(?:ms|my)?sql|ora|pg|db)(?:prd|prod)",
-  "oracle|tidb|oceanbase|opengauss|kingbase(?:es)?|dameng|gbase|hana|sybase|informix|teradata|greenplum|hbase|firebird|tibero",
+  OTHER_DATABASE_WORDS,
   "\\p{L}*(?:databa[sz](?:e[nrs]?)?|datenbank(?:en)?|databank|tietokanta|adatbázis|andmebaas)|databáz[ae]|veritaban[ıi]",
 );
 /** These match anywhere, because they have several words or are in a script without spaces. */
@@ -83,7 +83,7 @@ export function storeIn(text: string): StoreGuess | undefined {
   const own = beforeBrackets(text);
   const evidence = evidenceIn(own);
   if (evidence === undefined || isTool(own)) return undefined;
-  const [product] = wordsOf(text).flatMap((word) => productProfile(word) ?? []);
+  const [product] = wordsOf(text).flatMap((word) => PROFILE_BY_WORD.get(word) ?? []);
   return {
     profile: product ?? GENERAL_PROFILE,
     isProduct: product !== undefined,
@@ -111,17 +111,13 @@ export function isTool(text: string): boolean {
 function evidenceIn(text: string): "clear" | "vague" | undefined {
   const rest = plain(text).replace(NO_STORE, " ");
   const words = wordsOf(rest);
-  if (STORE_PHRASE.test(rest) || words.some((word) => productProfile(word) || STORE_WORD.test(word)))
+  if (STORE_PHRASE.test(rest) || words.some((word) => PROFILE_BY_WORD.has(word) || STORE_WORD.test(word)))
     return "clear";
   // Products such as Artemis and Pulsar share their names with many projects.
   const isVague = (word: string): boolean => VAGUE_WORD.test(word) || isDataStoreName(word);
   return VAGUE_PHRASE.test(rest) || [...words, ...rest.split(/[^a-z\d]+/)].some(isVague)
     ? "vague"
     : undefined;
-}
-
-function productProfile(word: string): string | undefined {
-  return USUAL_PROFILES.get(word) ?? (OWN_PROFILES.includes(word) ? word : undefined);
 }
 
 function beforeBrackets(text: string): string {
@@ -137,7 +133,7 @@ function plain(text: string): string {
   return text
     .normalize("NFKC")
     .toLowerCase()
-    .replace(/\bes(?=[ -]?(?:集群|cluster))/, "elasticsearch ");
+    .replace(ABBREVIATED_CLUSTER, (short) => `${ABBREVIATIONS.get(short)} `);
 }
 
 function anyWord(...patterns: readonly string[]): RegExp {

@@ -1,6 +1,8 @@
 /** Reads the replicas of a row: a number, a range such as `2-20`, or a minimum and a maximum in columns of their own. */
+
 import type { CsvRow } from "../../../kube/read/csv.ts";
 import { SIMULATION_LIMITS } from "../../../kube/read/size-limits.ts";
+import { anySign } from "../../applications/signs.ts";
 import { given, headerOf, percentIn, type WarnOfRow } from "./cells.ts";
 import type { ColumnName } from "./columns.ts";
 
@@ -45,8 +47,13 @@ export function replicasIn(cells: CsvRow, warn: WarnOfRow): Replicas {
 const RANGE = /^'?(\d+)\s*(?:[-‐‑–—−~→…]|\.{2,3}|to|bis)\s*(\d+)$/i;
 /** Unless the header says so, `2/3` is no range: kubectl shows the ready replicas like that. */
 const MIN_AND_MAX = /^(\d+)\s*\/\s*(\d+)$/;
+const AUTOSCALER = `hpa|${anySign(({ autoscalers }) => autoscalers)}`;
+const SCALES = new RegExp(`${AUTOSCALER}|auto`, "i");
 /** Other remarks, such as "(per zone)", change the meaning of the number. */
-const REMARK = /\s*\((?:hpa|keda|auto[- ]?scal\w+|fixed|statefulset|deployment)\)$/i;
+const REMARK = new RegExp(
+  String.raw`\s*\((?:${AUTOSCALER}|auto[- ]?scal\w+|fixed|statefulset|deployment)\)$`,
+  "i",
+);
 const MONTH = "(?:j[aäu]|f[eé]|m[aäer]|a[bgopuv]|se|o[cktu]|no|d[eéi]|en)\\p{L}{1,7}\\.?";
 /** What spreadsheets make of `2-20`: 20-Feb, Feb-20, 2/20/2027, 20.02., 2月20日, or the day's serial number. */
 const DATE = new RegExp(
@@ -66,7 +73,7 @@ function rangeIn(cells: CsvRow, column: ColumnName, warn: WarnOfRow): Range | un
       'expected a number or a range, but the spreadsheet seems to have turned a range into a date: write it like "2 to 20", or format the column as text and type it again',
       "the spreadsheet seems to have turned a range into a date; type it again, such as 2-20",
     );
-  else if (pair === null && (column === "range" || /hpa|keda|auto/i.test(written))) {
+  else if (pair === null && (column === "range" || SCALES.test(written))) {
     if (given(cells, "maxReplicas") === "")
       warn(
         column,

@@ -1,10 +1,12 @@
 /** Finds the application profile that a cell such as "PostgreSQL 16", "Redis Sentinel" or "Java" stands for. */
+
 import { closestOf } from "../../../base/spelling.ts";
 import type { CsvRow } from "../../../kube/read/csv.ts";
 import { BUILT_IN_PROFILES } from "../../applications/registry.ts";
+import { PROFILE_SIGNS } from "../../applications/signs.ts";
 import { given, headerOf, type WarnOfRow } from "./cells.ts";
 import { columnNames } from "./columns.ts";
-import { isTool, storeIn } from "./databases.ts";
+import { ABBREVIATIONS, isTool, storeIn } from "./databases.ts";
 
 /** Languages, frameworks and web servers. With one of them, a database in the same cell is only what the service uses. */
 const RUNTIME = new RegExp(
@@ -21,9 +23,9 @@ const GENERAL_KIND = /^(?:web|(?:web ?)?(?:app|application|应用|應用))$/i;
 const DETAILS = /\d[ -]?nodes?\b|(?:single|multi)[ -]node|(?<=sql server.*)express/gi;
 
 /** The profiles that are named after the software which replicates a database. */
-const REPLICATORS = ["patroni", "cloudnativepg", "repmgr", "galera"];
+const REPLICATORS = PROFILE_SIGNS.filter(({ role }) => role === "replicator").map(({ name }) => name);
 /** Beside another store, these only coordinate it. */
-const COORDINATORS = ["etcd", "zookeeper", "consul"];
+const COORDINATORS = PROFILE_SIGNS.filter(({ role }) => role === "coordinator").map(({ name }) => name);
 
 interface Technology {
   /** A built-in profile or `stateless`. It is "" for a language, in which a database can be written too. */
@@ -116,7 +118,7 @@ function wordsOf(cell: string): readonly string[] {
   const text = cell
     .replace(DETAILS, " ")
     .toLowerCase()
-    .replace(/^es(?![a-z\d])/, "elasticsearch")
+    .replace(/^[a-z\d]+/, (word) => ABBREVIATIONS.get(word) ?? word)
     .replace("集群", " cluster ")
     .replace("哨兵", " sentinel ");
   return text.match(/[a-z\d]+(?:#|\+\+)?/g) ?? [];

@@ -1,0 +1,7 @@
+import type { Signs } from "../../scenario/applications/signs.ts";
+
+export const SIGNS: Signs = {
+  store: { kind: "database", images: ["nats"], storesNothingByDefault: true },
+  addresses: { schemes: ["nats"] },
+  profiles: [{ name: "nats", words: ["nats"] }],
+};

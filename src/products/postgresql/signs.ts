@@ -1,0 +1,13 @@
+import type { Signs } from "../../scenario/applications/signs.ts";
+
+export const SIGNS: Signs = {
+  store: {
+    kind: "database",
+    images: ["postgres", "postgresql", "postgis", "pgvector", "timescaledb"],
+    ports: [5432],
+    dataDirectories: ["/var/lib/postgresql/data", "/bitnami/postgresql"],
+  },
+  addresses: { variables: ["pg", "postgres", "postgresql"], schemes: ["postgres", "postgresql"] },
+  clients: ["pg_isready", "psql"],
+  dashboards: ["pgadmin4"],
+};

@@ -1,0 +1,5 @@
+import type { Signs } from "../../scenario/applications/signs.ts";
+
+export const SIGNS: Signs = {
+  profiles: [{ name: "repmgr", role: "replicator" }],
+};
