@@ -76,6 +76,7 @@ describe("the start-up of a command", () => {
   ])("%s does not load the fixes", (name) => {
     expect(metafile.inputs).toHaveProperty([`src/${name}.ts`]);
     expect(fixesLoadedWith(name)).toEqual([]);
+    expect(loadedWith(name)).not.toContain("src/products/lists/edits.ts");
   });
 
   it("detects that the search for fixes loads them", () => {

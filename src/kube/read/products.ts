@@ -21,6 +21,8 @@ export interface ProductObjects {
   readonly annotations?: readonly AnnotationRule[];
   /** Without it, a reduced copy has only the kind, the name and the `keptPaths` of an object that no operator reads. */
   readonly reducer?: ObjectReducer;
+  /** They match the lines of its configuration that have several words, but no credential. A patch may show these. */
+  readonly plainSettings?: readonly RegExp[];
 }
 
 /** Says what a reduced copy keeps of the objects that configure a product. They can be of any kind, such as a ConfigMap. */
@@ -60,12 +62,14 @@ export class KnownProducts {
   readonly reducedAnnotation: (key: string, text: string) => string | undefined;
   readonly reducers: readonly ObjectReducer[];
   readonly #kindsByGroup: ReadonlyMap<string, readonly CustomKinds[]>;
+  readonly #plainSettings: readonly RegExp[];
 
   constructor(products: readonly ProductObjects[]) {
     this.operators = products.flatMap(({ operators = [] }) => operators).sort((a, b) => a.rank - b.rank);
     this.operatorFields = operatorFields(this.operators);
     this.reducedAnnotation = annotationReducer(products.flatMap(({ annotations = [] }) => annotations));
     this.reducers = products.flatMap(({ reducer }) => reducer ?? []);
+    this.#plainSettings = products.flatMap(({ plainSettings = [] }) => plainSettings);
     this.#kindsByGroup = Map.groupBy(
       products.flatMap(({ kinds = [] }) => kinds),
       ({ group }) => group,
@@ -75,6 +79,10 @@ export class KnownProducts {
   /** `id` is the value of the annotation that marks the workloads which stand in for an operator's. */
   operatorWithId(id: string): Operator | undefined {
     return this.operators.find((operator) => operatorId(operator) === id);
+  }
+
+  isPlainSetting(line: string): boolean {
+    return this.#plainSettings.some((pattern) => pattern.test(line));
   }
 
   isReadByOperator(group: string, kind: string): boolean {

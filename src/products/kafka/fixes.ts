@@ -2,6 +2,7 @@
 import { valueAt } from "../../base/units/plain-data.ts";
 import { listText, nameText } from "../../base/words.ts";
 import { LABEL_ZONE } from "../../kube/api/well-known.ts";
+import { operatorId } from "../../kube/read/operators/operator.ts";
 import { defineFixes, RANK } from "../../remedies/fixes/fix.ts";
 import { BEFORE, scenarioOnlyStep } from "../../remedies/fixes/manual-steps.ts";
 import { rewritten, values } from "../../remedies/fixes/setting-text.ts";
@@ -9,8 +10,9 @@ import { resourceOf, type Store } from "../../remedies/fixes/store.ts";
 import { ofStore } from "../../remedies/fixes/stores/proposal.ts";
 import type { Edit, WrittenObject } from "../../remedies/manifests/edits.ts";
 import { setMembers } from "../../remedies/workloads/remedy.ts";
+import { STRIMZI_KAFKA } from "./strimzi.ts";
 
-const KAFKA = "Kafka.kafka.strimzi.io";
+const KAFKA = operatorId(STRIMZI_KAFKA);
 const DEFAULT_FACTOR = "default.replication.factor";
 const MIN_IN_SYNC = "min.insync.replicas";
 /** With fewer, an acknowledged write can be on one broker. */

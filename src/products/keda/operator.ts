@@ -17,6 +17,7 @@ export const KEDA_SCALED_OBJECT: Operator = {
       "triggers.metadata": "type value containerName",
     },
   },
+  autoscalerLimits: { min: "minReplicaCount", max: "maxReplicaCount", scalesToZero: true },
   expand({ name, metadata, spec }, context) {
     const target = targetOf(spec.at("scaleTargetRef"), context);
     const scaleTo = (replicas: number): void =>

@@ -26,6 +26,7 @@ export const RABBITMQ_CLUSTER: Operator = {
     "RabbitMQ's pods stop at once in a drain, although their preStop hook waits until the quorum can spare them",
   fields: { other: ["override"] },
   paths: () => ({ replicas: ["spec", "replicas"] }),
+  afterScaling: "Existing quorum queues get a replica on a new node only when they are grown.",
   expand({ name, metadata, spec }) {
     const override = spec.in("override", "statefulSet", "spec");
     const replicas = override.at("replicas").integerOr(spec.at("replicas").integerOr(1, COUNT), COUNT);

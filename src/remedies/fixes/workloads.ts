@@ -175,10 +175,11 @@ export function scaling(
   if (original === undefined || whole === undefined || "obstacle" in whole) return { topic: "replicas" };
   const { summary, question } = whole;
   const wasSingle = (minimumOf(original) ?? 0) <= 1 && replicas > 1;
-  // The question about a ScaledObject is whether it may stop scaling to zero.
+  // The question about such an autoscaler is whether it may stop scaling to zero.
   const autoscaler = autoscalerOf(original);
-  const isOfKeda = autoscaler && writtenAutoscaler(original, autoscaler)?.min === "minReplicaCount";
-  const secondPod = wasSingle && (question === undefined || isOfKeda) ? [secondPodQuestion(original)] : [];
+  const scalesToZero = autoscaler && writtenAutoscaler(original, autoscaler)?.scalesToZero;
+  const secondPod =
+    wasSingle && (question === undefined || scalesToZero) ? [secondPodQuestion(original)] : [];
   return { summary, topic: "replicas", questions: [...(question ? [question] : []), ...secondPod] };
 }
 

@@ -30,8 +30,6 @@ const PRIVATE_COMMENT =
   /passw|pwd|\bpw\b|credential|密码|(?:auth|key|pass|secret|token|value)\w*["']?\s*[:=：]|--[\w-]*(?:pass|secret|token|key)\w*["', ]+\S|:\/\/\S*@/i;
 /** A short word, which can follow a name, as in `synchronous_mode: true` or `--min-replicas-to-write 1`. */
 const PLAIN_SETTING = /^[\s"'|>+-]*(?:[\w.-]+\s*[:= ]\s*)?["']?[\w.-]{0,24}["'\s]*$/;
-/** Its words are the name of a master, its host, its port and the quorum. */
-const SENTINEL_MONITOR = /^\s*sentinel monitor [\w.-]+ [\w.-]+ \d{1,5} \d{1,2}\s*$/;
 /** These fields, with their parents, name a value but do not hold it. */
 const REFERENCE = /^(?:\d+\.name|\w+Ref\.(?:name|key)|secret\.secretName|\w+\.\$patch)$/;
 const PLAIN_PATH = /^(?:path|mountPath) \/[a-z/._-]*$/;
@@ -100,7 +98,7 @@ export function shownValue(manifest: Mapping, path: YamlPath): unknown {
 function hasOnlySettings(text: string): boolean {
   return (
     !CREDENTIAL_NAME.test(text) &&
-    text.split(/\\n|\n| --/).every((one) => PLAIN_SETTING.test(one) || SENTINEL_MONITOR.test(one))
+    text.split(/\\n|\n| --/).every((line) => PLAIN_SETTING.test(line) || KNOWN_PRODUCTS.isPlainSetting(line))
   );
 }
 

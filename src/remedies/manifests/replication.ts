@@ -8,14 +8,17 @@ import { ROLES, type Role } from "../../cluster/applications/rules/model.ts";
 import type { AccessMode } from "../../kube/api/storage.ts";
 import { ANNOTATION_APPLICATION } from "../../kube/api/well-known.ts";
 import { subjectOf, workloadSize } from "../../kube/rules/workload-kinds.ts";
-import { dataStoreKind, dataStoreOf, imageName } from "../../scenario/applications/data-stores.ts";
+import {
+  DATA_PATHS,
+  dataStoreKind,
+  dataStoreOf,
+  imageName,
+  SINGLE_INSTANCE,
+} from "../../scenario/applications/data-stores.ts";
 import type { FoundApplication } from "../../scenario/applications/detect.ts";
 import { entryFor } from "../../scenario/applications/detect.ts";
 import { type Question, questionFor } from "../safety.ts";
 import { type FixTarget, servicesOf } from "./targets.ts";
-
-/** Programs that store nothing durable, but that run as one instance unless they are configured for more. */
-const SINGLE_INSTANCE = /^(dex|external-dns|prometheus-operator)$/;
 
 const DECLARE = `If its pods are interchangeable, annotate it with "${ANNOTATION_APPLICATION}: any".`;
 
@@ -98,9 +101,6 @@ export function questionAboutRestart(target: FixTarget): Question | undefined {
     !isRefilled,
   );
 }
-
-/** Where programs keep their data. nginx has only temporary files there. */
-const DATA_PATHS = /^\/(?:data|var\/lib\/(?!nginx)[^/]+)(?:\/|$)/;
 
 /** Returns a sign that the pods of an unknown application keep data that they cannot share, such as "SQLite". */
 export function signOfLocalData({ workload, manifests, source, paths }: FixTarget): string | undefined {

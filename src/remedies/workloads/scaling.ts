@@ -2,7 +2,11 @@
 
 import { valueAt } from "../../base/units/plain-data.ts";
 import type { HorizontalPodAutoscaler } from "../../kube/api/autoscaling.ts";
+import { ANNOTATION_OPERATOR } from "../../kube/api/well-known.ts";
+import { type AutoscalerLimits, operatorId } from "../../kube/read/operators/operator.ts";
 import { isScalable, workloadSize } from "../../kube/rules/workload-kinds.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
+import type { WrittenObject } from "../manifests/edits.ts";
 import { questionAboutSecondPod, signAgainstSecondPod } from "../manifests/evidence.ts";
 import { isInterchangeable, listsMembers, votersOf, whyNotScalable } from "../manifests/replication.ts";
 import { autoscalerOf, type FixTarget, mayBe, writtenBeside } from "../manifests/targets.ts";
@@ -11,6 +15,12 @@ import { type Obstacle, type Remedy, type RemedyStep, setMembers } from "./remed
 
 /** Beyond this size, one more replica is not what a workload lacks. */
 const REPLICAS_MAX = 7;
+
+const AUTOSCALING_RESOURCES = KNOWN_PRODUCTS.operators.flatMap((operator) => {
+  const { kind, autoscalerLimits: limits } = operator;
+  return limits ? { id: operatorId(operator), kind, limits } : [];
+});
+const AUTOSCALER_KINDS = ["HorizontalPodAutoscaler", ...AUTOSCALING_RESOURCES.map(({ kind }) => kind)];
 
 /** Returns the number of replicas below which the workload does not fall. */
 export function minimumOf(target: FixTarget): number | undefined {
@@ -29,8 +39,8 @@ export function scaleTo(
   const autoscaler = autoscalerOf(target);
   const current = autoscaler?.spec.minReplicas ?? workload.replicas;
   if (replicas <= current || replicas > replicasMax) return undefined;
-  const unread = writtenBeside(target, ["HorizontalPodAutoscaler", "ScaledObject"]).find((one) =>
-    mayBe(valueAt(one, ["spec", "scaleTargetRef", "name"]), workload.metadata.name),
+  const unread = writtenBeside(target, AUTOSCALER_KINDS).find((manifest) =>
+    mayBe(valueAt(manifest, ["spec", "scaleTargetRef", "name"]), workload.metadata.name),
   );
   if (autoscaler === undefined && unread !== undefined)
     return {
@@ -76,12 +86,11 @@ function questionAboutScaling(target: FixTarget, current: number, replicas: numb
   const { manager, paths, name, workload } = target;
   if (isInterchangeable(target)) return undefined;
   if (manager !== undefined && paths.pod === undefined) {
-    const queues = manager.startsWith("RabbitmqCluster ")
-      ? " Existing quorum queues get a replica on a new node only when they are grown."
-      : "";
+    const { afterScaling } =
+      KNOWN_PRODUCTS.operatorWithId(workload.metadata.annotations[ANNOTATION_OPERATOR] ?? "") ?? {};
     return {
       text: `Can the ${manager} grow to ${replicas} pods?`,
-      detail: `Its operator may copy all data to them, and may not support shrinking again.${queues}`,
+      detail: `Its operator may copy all data to them, and may not support shrinking again.${afterScaling === undefined ? "" : ` ${afterScaling}`}`,
     };
   }
   if (votersOf(target) !== undefined || workload.kind === "StatefulSet")
@@ -104,12 +113,11 @@ function raiseMinimum(
     return {
       obstacle: `A controller manages the HorizontalPodAutoscaler ${autoscaler.metadata.name}. Raise its minimum to ${replicas} there.`,
     };
-  const { source, min, max } = written;
+  const { source, min, max, scalesToZero } = written;
   const { minReplicas, maxReplicas } = autoscaler.spec;
   const members = { [min]: replicas, ...(maxReplicas < maximum && { [max]: maximum }) };
-  // KEDA's default minimum is 0.
-  const old = valueAt(source.manifest, ["spec", min]) ?? (min === "minReplicaCount" ? 0 : minReplicas);
-  // KEDA's default maximum of 100 says nothing about the application.
+  const old = valueAt(source.manifest, ["spec", min]) ?? (scalesToZero ? 0 : minReplicas);
+  // A default maximum, such as KEDA's 100, says nothing about the application.
   const hasMaximum = valueAt(source.manifest, ["spec", max]) !== undefined;
   const limit = questionAboutMaximum(target, maxReplicas, replicas);
   const raised = maxReplicas < maximum ? ` and ${max} ${maxReplicas} -> ${maximum}` : "";
@@ -138,15 +146,24 @@ export function questionAboutMaximum(
   return questionFor(`Can ${replicas} pods of ${name} run at once?`, sign, maxReplicas === 1);
 }
 
-/** Returns the autoscaler's manifest, or that of the KEDA ScaledObject which creates it, with the names of its limits. */
-export function writtenAutoscaler({ manifests, workload }: FixTarget, autoscaler: HorizontalPodAutoscaler) {
-  const own = manifests.editable("autoscaling", autoscaler);
-  if (own !== undefined) return { source: own, min: "minReplicas", max: "maxReplicas" } as const;
+/** Returns the autoscaler's manifest, or that of the custom resource which creates it, with the names of its limits. */
+export function writtenAutoscaler(
+  { manifests, workload }: FixTarget,
+  autoscaler: HorizontalPodAutoscaler,
+): (AutoscalerLimits & { readonly source: WrittenObject }) | undefined {
+  const written = manifests.editable("autoscaling", autoscaler);
+  if (written !== undefined) return { source: written, min: "minReplicas", max: "maxReplicas" };
   const { namespace, uid } = autoscaler.metadata;
   const isInSnapshot = uid !== "";
-  const source = manifests.written
-    .all()
-    .filter(({ key }) => !isInSnapshot && key.startsWith(`ScaledObject.keda.sh/${namespace}/`))
-    .find(({ manifest }) => valueAt(manifest, ["spec", "scaleTargetRef", "name"]) === workload.metadata.name);
-  return source && ({ source, min: "minReplicaCount", max: "maxReplicaCount" } as const);
+  if (isInSnapshot) return undefined;
+  for (const { id, limits } of AUTOSCALING_RESOURCES) {
+    const source = manifests.written
+      .all()
+      .filter(({ key }) => key.startsWith(`${id}/${namespace}/`))
+      .find(
+        ({ manifest }) => valueAt(manifest, ["spec", "scaleTargetRef", "name"]) === workload.metadata.name,
+      );
+    if (source !== undefined) return { source, ...limits };
+  }
+  return undefined;
 }

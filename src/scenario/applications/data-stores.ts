@@ -17,6 +17,12 @@ const COMPANIONS =
 const EDITION =
   /([-_](server|stack|community|enterprise|oss|ha|local|native|xe|free|broker|(c\d+s|v?\d+|centos\d|rhel\d)))+$/;
 
+/** Programs that store nothing durable, but that run as one instance unless they are configured for more. */
+export const SINGLE_INSTANCE = /^(dex|external-dns|prometheus-operator)$/;
+
+/** Where programs keep their data. nginx has only temporary files there. */
+export const DATA_PATHS = /^\/(?:data|var\/lib\/(?!nginx)[^/]+)(?:\/|$)/;
+
 type Containers = Pick<PodSpec, "containers">;
 
 /** Returns the evidence that a container is a data store, such as "image postgres" or "port 5432". */

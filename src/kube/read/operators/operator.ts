@@ -34,8 +34,20 @@ export interface Operator {
   };
   /** Returns the fields that a fix may edit for a workload of the resource `name`. Without it, a fix edits none. */
   paths?(workload: string, name: string, resource: Mapping): FieldPaths;
+  /** What a fix that adds pods does not achieve by itself, in full sentences. */
+  readonly afterScaling?: string;
+  /** Set if the resource becomes a HorizontalPodAutoscaler for the workload in its `spec.scaleTargetRef`. */
+  readonly autoscalerLimits?: AutoscalerLimits;
   /** Returns the objects that the operator creates for a custom resource, without their namespace. */
   expand(resource: CustomResource, context: ExpansionContext): Manifest[];
+}
+
+/** The fields of `spec` with which a fix raises the limits of an autoscaler. */
+export interface AutoscalerLimits {
+  readonly min: string;
+  readonly max: string;
+  /** Set if the minimum can be 0, and is so by default. */
+  readonly scalesToZero?: true;
 }
 
 export interface CustomResource {
