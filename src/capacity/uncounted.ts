@@ -6,6 +6,7 @@ import type { KubernetesObject } from "../kube/api/objects.ts";
 import { Problems } from "../kube/read/problems.ts";
 import { asksForInjection } from "../kube/read/unmodelled-meshes.ts";
 import { withinQuotas } from "../kube/rules/admission.ts";
+import { KNOWN_PRODUCTS } from "../products/known-products.ts";
 import {
   phraseFor,
   UNREAD_FIELD,
@@ -31,7 +32,7 @@ export function uncountedOf(
   );
   const nameOf = ({ metadata }: KubernetesObject): string => `${metadata.namespace}/${metadata.name}`;
   const injected = workloadsWithoutAdditions(objects).filter(({ metadata, template }) =>
-    asksForInjection(template, namespaces.get(metadata.namespace)?.[0]?.metadata),
+    asksForInjection(template, namespaces.get(metadata.namespace)?.[0]?.metadata, KNOWN_PRODUCTS.meshes),
   );
   const quotas: string[] = [];
   withinQuotas(objects, (_, quota) => quotas.push(nameOf(quota)));

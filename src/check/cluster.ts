@@ -12,6 +12,7 @@ import { Problems } from "../kube/read/problems.ts";
 import { withWrittenAdditions } from "../kube/read/written-additions.ts";
 import { addOnsOf } from "../kube/rules/add-ons.ts";
 import { subjectOf } from "../kube/rules/workload-kinds.ts";
+import { KNOWN_PRODUCTS } from "../products/known-products.ts";
 import { ownerFinder } from "../remedies/manifests/owners.ts";
 import { stepsOf } from "../scenario/assumptions.ts";
 import { type ClusterFacts, clusterFacts, isSnapshot } from "../scenario/init/facts.ts";
@@ -70,7 +71,7 @@ export function describeCluster(input: CheckInput, changed: readonly string[]): 
     ...stated,
     applications: { detect: true, ...stated.applications },
     // A group does not have the pods, nodes or control plane that show this.
-    ...(injectsRegularContainers(read.objects) && {
+    ...(injectsRegularContainers(read.objects, KNOWN_PRODUCTS.meshes) && {
       workload: { nativeSidecars: false, ...stated.workload },
     }),
   };
@@ -109,10 +110,13 @@ function manifestFinder(
 ): CheckedCluster["manifestOf"] {
   if (changed.size === 0) return (object) => fields.get(object)?.value;
   const objects = [...fields.keys()];
-  const { raw } = withWrittenAdditions({
-    objects,
-    raw: [...fields.values()].map(({ value }) => (isMapping(value) ? value : {})),
-  });
+  const { raw } = withWrittenAdditions(
+    {
+      objects,
+      raw: [...fields.values()].map(({ value }) => (isMapping(value) ? value : {})),
+    },
+    KNOWN_PRODUCTS,
+  );
   const written = new Map(objects.map((object, index) => [object, raw[index]]));
   return (object) => (changed.has(subjectOf(object)) ? written.get(object) : fields.get(object)?.value);
 }

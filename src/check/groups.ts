@@ -8,7 +8,7 @@ import { sortTexts } from "../base/units/lists.ts";
 import type { Model } from "../cluster/model/model.ts";
 import type { KubernetesObject } from "../kube/api/objects.ts";
 import { emptyPodSpec, podAffinityTermsOf } from "../kube/api/pods.ts";
-import { IstioRoutes } from "../kube/rules/mesh-routes.ts";
+import { RouteResolver } from "../kube/rules/mesh-routes.ts";
 import { keepsRunning, ownersOf, PodIndex, type PodSource } from "../kube/rules/pod-index.ts";
 import { topLevelObjects } from "../kube/rules/snapshot/workloads.ts";
 import { podSpecOf, scaleTargetOf, subjectOf } from "../kube/rules/workload-kinds.ts";
@@ -58,10 +58,10 @@ export function groupsOf({ objects, applications = [] }: Model): Grouping {
   const operatorsOf = new Map(applications.map(({ name, operators }) => [name, operators]));
   for (const { members } of applications) sets.join(members.map(({ workload }) => workload));
   const attached = attachments(objects);
-  const istio = new IstioRoutes(objects);
+  const resolver = new RouteResolver(objects);
   for (const service of objects.filter((object) => object.kind === "Service")) {
     const name = subjectOf(service);
-    const route = istio.of(service, true);
+    const route = resolver.of(service, true);
     if (route.objects.length === 0) continue;
     sets.join([name, ...route.destinations.map((one) => subjectOf(one.service))]);
     attached.set(name, [...(attached.get(name) ?? []), ...route.objects.map(subjectOf)]);

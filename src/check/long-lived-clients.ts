@@ -8,6 +8,7 @@ import type { RouteBackend } from "../kube/api/routes.ts";
 import { isMultiplexed, type Service, type ServicePort } from "../kube/api/services.ts";
 import { exposingRoutes } from "../kube/rules/exposure.ts";
 import { subjectOf } from "../kube/rules/workload-kinds.ts";
+import { MESH_FACETS } from "../scenario/compile/mesh-policies.ts";
 import { DEAD_CONNECTION_TIMEOUT } from "../scenario/defaults.ts";
 import type { Guess } from "../scenario/init/part.ts";
 import { durationUs } from "../scenario/scalars.ts";
@@ -56,7 +57,7 @@ export function longLivedClients(model: Model, stated: readonly CheckConnections
     }
     if (hasProxy && !hasInternalClients && object.type !== "ClusterIP") return [];
     const port = object.ports.findIndex(
-      (one) => isDirect(one) && isMultiplexed(one) && !isIstioGatewayDefault(object, one),
+      (candidate) => isDirect(candidate) && isMultiplexed(candidate) && !isGatewayDefault(object, candidate),
     );
     return port < 0 ? [] : [{ ...clients, port }];
   });
@@ -75,9 +76,12 @@ function leadsTo(backend: RouteBackend, { port, name }: ServicePort): boolean {
   return backend.port === undefined || backend.port === port || backend.port === name;
 }
 
-/** Istio's charts give this name to the HTTP port of every gateway, whatever its clients are. */
-function isIstioGatewayDefault({ type }: Service, { name, port }: ServicePort): boolean {
-  return type !== "ClusterIP" && name === "http2" && port === 80;
+/** The charts of a mesh give this name to the HTTP port of every gateway, whatever its clients are. */
+function isGatewayDefault({ type }: Service, { name, port }: ServicePort): boolean {
+  return (
+    type !== "ClusterIP" &&
+    MESH_FACETS.some(({ gatewayPort }) => gatewayPort?.port === port && gatewayPort.name === name)
+  );
 }
 
 /** `checked` are the checked Services. */

@@ -19,6 +19,7 @@ import { storageAssumptions } from "../kube/rules/storage-assumptions.ts";
 import { isWorkload } from "../kube/rules/workload-kinds.ts";
 import { sliceForNode } from "../policies/devices/pools.ts";
 import { incompleteKueueWarnings } from "../policies/kueue/warnings.ts";
+import { KNOWN_PRODUCTS } from "../products/known-products.ts";
 import { Budgets } from "./budgets.ts";
 import { hasEnded, podKey, releasedVolume, VOLUME_KINDS } from "./cluster.ts";
 import { type DisplacedPods, Displacement, type EditableCluster } from "./displacement.ts";
@@ -86,13 +87,14 @@ export function likeRunningPods(
   snapshot: readonly KubernetesObject[],
   problems: Problems,
 ): readonly KubernetesObject[] {
-  const objects = withPodAdditions(manifests, snapshot);
+  const { meshes } = KNOWN_PRODUCTS;
+  const objects = withPodAdditions(manifests, snapshot, meshes.injectors);
   const names = workloadsWithAdditions(objects);
   const message = `new pods of ${listText(names)} get what admission added to the pods of the snapshot`;
   if (names.length > 0)
     problems.add({ file: "--add", path: "", message, severity: "warning", warning: "otherCommand" });
-  const injected = withMeshProxies(objects, { cluster: [...snapshot, ...manifests] });
-  for (const [mesh, own] of newlyInjected(objects, injected)) {
+  const injected = withMeshProxies(objects, meshes, { cluster: [...snapshot, ...manifests] });
+  for (const [mesh, own] of newlyInjected(objects, injected, meshes)) {
     const workloads = listText(own.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`));
     const text = `new pods of ${workloads} get ${mesh.name}'s proxy, with its default requests unless annotations set them`;
     problems.add({ file: "--add", path: "", message: text, severity: "warning", warning: "otherCommand" });
@@ -221,7 +223,7 @@ class SnapshotEditor implements EditableCluster {
     const classes = this.objects.filter(({ kind }) => ADMISSION_INPUT_KINDS.includes(kind));
     const own = new Set(add.filter(({ kind }) => ADMISSION_INPUT_KINDS.includes(kind)).map(keyOf));
     const known = classes.filter((object) => !own.has(keyOf(object)));
-    const options = { ...DEFAULT_ADMISSION, file: "--add" };
+    const options = { ...DEFAULT_ADMISSION, injectors: KNOWN_PRODUCTS.meshes.injectors, file: "--add" };
     const admitted = admitObjects([...known, ...add], options, this.#problems).slice(known.length);
     for (const object of admitted) {
       if (object.kind !== "Pod") this.#put(object);

@@ -85,6 +85,7 @@ const PRODUCT_LISTS: Readonly<Record<string, string>> = {
   "products/known-products.ts": "kube/read",
   "products/lists/profiles.ts": "scenario",
   "products/lists/signs.ts": "scenario",
+  "products/lists/mesh.ts": "scenario",
   "products/lists/copies.ts": "scenario",
   "products/lists/edits.ts": "remedies",
   "products/lists/advice.ts": "remedies",

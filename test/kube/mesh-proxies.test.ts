@@ -47,7 +47,12 @@ function nextPod(objects: readonly KubernetesObject[]) {
 
 function admitted(...items: object[]) {
   const objects = read(items);
-  return nextPod(withMeshProxies(withPodAdditions(objects, objects)));
+  return nextPod(
+    withMeshProxies(
+      withPodAdditions(objects, objects, KNOWN_PRODUCTS.meshes.injectors),
+      KNOWN_PRODUCTS.meshes,
+    ),
+  );
 }
 
 describe("a mesh adds the requests of its proxy", () => {
@@ -158,13 +163,15 @@ describe("the proxy", () => {
     const containers = [app, { name: "linkerd-proxy", image: "proxy", lifecycle }];
     const raw = [{ ...web() }, pod("web-1-a", "n", { containers }, ownerOf("ReplicaSet", "web-1"))];
     expect(admitted(...raw)).toMatchObject(stopsAfter(20));
-    const copy = withWrittenAdditions({ objects: read(raw), raw }).raw.slice(0, 1);
+    const copy = withWrittenAdditions({ objects: read(raw), raw }, KNOWN_PRODUCTS).raw.slice(0, 1);
     expect(admitted(...copy)).toMatchObject(stopsAfter(20));
   });
 
   it("of a gateway gets a readiness probe", () => {
     const gateway = web({ spec: { containers: [{ name: "istio-proxy", image: "auto" }] } });
-    const [proxy] = withMeshProxies(read([gateway])).find(isWorkload)?.template.spec.containers ?? [];
+    const [proxy] =
+      withMeshProxies(read([gateway]), KNOWN_PRODUCTS.meshes).find(isWorkload)?.template.spec.containers ??
+      [];
     expect(proxy?.readinessProbe?.periodSeconds).toBe(15);
   });
 

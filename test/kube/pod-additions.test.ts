@@ -57,7 +57,7 @@ describe("the next pod of a snapshot's workload", () => {
     ["is like its template if there is no pod", [web], [200]],
   ])("%s", (_, items, expected) => {
     const objects = read(items);
-    expect(requests(withPodAdditions(objects, objects))).toEqual(expected);
+    expect(requests(withPodAdditions(objects, objects, KNOWN_PRODUCTS.meshes.injectors))).toEqual(expected);
   });
 
   it("gets the proxy in a simulation", () => {

@@ -45,6 +45,7 @@ export function productPage(product: Product): string {
     `<!-- Generated from src/products/${name} by npm run docs. -->`,
     `${summary}.`,
     ...details.map(paragraph),
+    ...sidecarBlocks(objects),
     ...objectBlocks(objects),
     ...profiles.flatMap(profileBlocks),
     "## Sources",
@@ -56,7 +57,29 @@ export function productPage(product: Product): string {
   return `${blocks.map((block) => block.trimEnd()).join("\n\n")}\n`;
 }
 
-function objectBlocks({ operators = [], kinds = [] }: ProductObjects): string[] {
+function sidecarBlocks({ mesh }: ProductObjects): string[] {
+  const sidecar = mesh?.proxy ?? mesh?.sidecar;
+  if (sidecar === undefined) return [];
+  const rows = (["requests", "limits"] as const).flatMap((amount) =>
+    Object.entries(sidecar.resourceAnnotations[amount]).map(([resource, annotation]) => [
+      code(`${amount}.${resource}`),
+      sidecar.resources[amount][resource] ?? "None",
+      code(annotation),
+    ]),
+  );
+  const sentences = [
+    `The injected container is ${code(sidecar.container)}.`,
+    ...(mesh?.proxy
+      ? [
+          `It is a native sidecar by default since ${mesh.proxy.nativeSince}.`,
+          `As a regular container, it outlasts SIGTERM by ${code(mesh.proxy.drainSetting)}.`,
+        ]
+      : []),
+  ];
+  return ["## The sidecar", sentences.join("\n"), markdownTable(["Resource", "Default", "Annotation"], rows)];
+}
+
+function objectBlocks({ operators = [], kinds = [], mesh }: ProductObjects): string[] {
   const rows = [
     ...operators.flatMap(({ kind, group, assumes, reads = [] }) => [
       [
@@ -65,6 +88,11 @@ function objectBlocks({ operators = [], kinds = [] }: ProductObjects): string[] 
         `It is [simulated](../concepts/operators.md#custom-resources).${assumes ? ` This assumes that ${escaped(assumes)}.` : ""}`,
       ],
       ...reads.map((otherKind) => [code(otherKind), code(group), `It is read with the ${code(kind)}.`]),
+    ]),
+    ...Object.keys(mesh?.routing?.readers ?? {}).map((kind) => [
+      code(kind),
+      code(mesh?.routing?.group ?? ""),
+      "It is [simulated](../concepts/meshes.md#retries-and-ejection).",
     ]),
     ...kinds.flatMap((entry) => {
       const treatment = treatmentOf(entry);

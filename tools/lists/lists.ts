@@ -19,6 +19,7 @@ export const FACETS = [
   "objects",
   "profiles",
   "signs",
+  "mesh",
   "copies",
   "edits",
   "advice",

@@ -6,6 +6,7 @@ import type { CauseRow } from "../../base/metrics/causes.ts";
 import { percentText } from "../../base/metrics/metric-text.ts";
 import type { MeshDestinationModel } from "../../cluster/model/mesh.ts";
 import type { DiagnosedPeriod } from "../../outages/diagnosis/types.ts";
+import { routingMesh } from "../../scenario/compile/mesh-policies.ts";
 import type { Impact } from "../rules/rule.ts";
 import { causesBetween } from "../trials/causes.ts";
 import { inSeconds } from "../trials/measure.ts";
@@ -65,5 +66,5 @@ export function routeSentence({ route }: TrialTarget, destination?: MeshDestinat
   if (route === undefined || service === undefined) return "";
   const part = fraction === 1 ? "all" : `${percentText(fraction)} of the`;
   const to = subset === undefined ? `Service ${service}` : `subset ${subset.name}`;
-  return `VirtualService ${route.splitBy} sends ${part} requests to ${to}, and Istio does not fall back on other pods. `;
+  return `VirtualService ${route.splitBy} sends ${part} requests to ${to}, and ${routingMesh()} does not fall back on other pods. `;
 }

@@ -6,7 +6,6 @@
 import type { Importance } from "../../base/check/result.ts";
 import { parseSubject, qualifiedName } from "../../base/metrics/subject.ts";
 import type { Container } from "../../kube/api/containers.ts";
-import { isProxyContainer } from "../../kube/api/meshes.ts";
 import type { KubernetesObject } from "../../kube/api/objects.ts";
 import type { PodSpec } from "../../kube/api/pods.ts";
 import type { ServicePort } from "../../kube/api/services.ts";
@@ -19,6 +18,7 @@ import {
 } from "../../kube/rules/service-clients.ts";
 import { targetContainer } from "../../kube/rules/target-ports.ts";
 import { isWorkload, podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { imageName } from "../../scenario/applications/data-stores.ts";
 import { anySign, MONITORING_NAME } from "../../scenario/applications/signs.ts";
 import type { CheckedCluster } from "../cluster.ts";
@@ -158,7 +158,7 @@ export class Evidence {
   #isTool(workload: string, ports: readonly ServicePort[] = []): boolean {
     const spec = this.#specOf(workload);
     if (spec === undefined) return false;
-    const all = spec.containers.filter(({ name }) => !isProxyContainer(name));
+    const all = spec.containers.filter(({ name }) => !KNOWN_PRODUCTS.meshes.injectors.has(name));
     const hasMetricsService = this.servicesOf(workload).some((one) => this.#clientsOf(one) === "metrics");
     const runsTool = (container: Container): boolean => {
       const program = imageName(container.image);

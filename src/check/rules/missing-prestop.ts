@@ -1,9 +1,9 @@
 import { secondsText } from "../../base/units/duration-text.ts";
 import { SECOND } from "../../base/units/time.ts";
 import { subjectText } from "../../base/words.ts";
-import { isProxyContainer } from "../../kube/api/meshes.ts";
 import { preStopSeconds } from "../../kube/api/pods.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { candidatesOf } from "../../remedies/workloads/candidates.ts";
 import { causesOfDrops, droppingWorkload } from "../detection/changes.ts";
 import { isChange } from "../detection/outages.ts";
@@ -11,13 +11,16 @@ import { specOf } from "../detection/workload-facts.ts";
 import { outageTitle } from "../titles.ts";
 import { type Explanation, type Impact, type Rule, rated } from "./rule.ts";
 
+const DRAIN_SETTINGS = KNOWN_PRODUCTS.meshes.simulated.map(
+  ({ name, drainSetting }) => `${name}'s \`${drainSetting.split("/").at(-1)}\``,
+);
+
 export const missingPrestop: Rule = {
   summary: "Terminating pods that exit while they still get requests",
   help: {
     description:
       "When a pod is deleted, the kubelet sends SIGTERM while kube-proxy and load balancers are still removing the pod from their endpoints. If the application exits at once, the requests that arrive in between fail. This happens in every rollout and drain.",
-    remedy:
-      "Delay SIGTERM with a `preStop` hook. If the application keeps serving after SIGTERM, say so in `spec.workload.timings` of seatrial.yaml. The proxy of a mesh must outlive the hook: make it a native sidecar, or set Istio's `terminationDrainDuration` or Linkerd's `proxy-wait-before-exit-seconds`.",
+    remedy: `Delay SIGTERM with a \`preStop\` hook. If the application keeps serving after SIGTERM, say so in \`spec.workload.timings\` of seatrial.yaml. The proxy of a mesh must outlive the hook: make it a native sidecar, or set ${DRAIN_SETTINGS.join(" or ")}.`,
     example: `containers:
   - name: example
     lifecycle:
@@ -40,7 +43,9 @@ function earlyExit(impact: Impact): Explanation | undefined {
   const { setup, target } = impact;
   const name = subjectText(workload);
   const { containers: all, meshProxy } = specOf(setup, workload);
-  const containers = meshProxy ? all.filter((container) => !isProxyContainer(container.name)) : all;
+  const containers = meshProxy
+    ? all.filter((container) => !KNOWN_PRODUCTS.meshes.injectors.has(container.name))
+    : all;
   const hasHook = containers.some(({ preStop }) => preStop !== undefined);
   const hook = hasHook ? `The preStop hook of ${name} is too short` : `${name} has no preStop hook`;
   const isHeadless = setup.objects

@@ -14,6 +14,7 @@ import type { KubernetesObject } from "../../kube/api/objects.ts";
 import type { Mapping } from "../../kube/read/operators/manifest.ts";
 import { podSpecOf } from "../../kube/rules/workload-kinds.ts";
 import { isAnnotated } from "../../scenario/applications/find.ts";
+import { MESH_FACETS } from "../../scenario/compile/mesh-policies.ts";
 import type { TrialJob, TrialResults } from "../trials/types.ts";
 import { POD_KINDS, visitJob } from "./slots.ts";
 import { STAND_IN, type StandIns, standInsFor } from "./stand-ins.ts";
@@ -51,7 +52,8 @@ function isShareable(job: TrialJob, objects: readonly KubernetesObject[]): boole
 /** UIDs, elections, health checks, ejections and timings with a distribution come from streams with names. */
 function samplesByName({ spec }: TrialJob, objects: readonly KubernetesObject[]): boolean {
   const ejects = ({ kind, metadata }: KubernetesObject): boolean =>
-    kind === "DestinationRule" || "balancer.linkerd.io/failure-accrual" in metadata.annotations;
+    kind === "DestinationRule" ||
+    MESH_FACETS.some(({ ejectionAnnotation: key }) => key !== undefined && key in metadata.annotations);
   return (
     spec.controlPlane?.controllerManager?.deletionTieBreak !== "newest" ||
     (spec.applications?.rules ?? []).length > 0 ||

@@ -1,11 +1,10 @@
 /** Chooses the values that replace a job's own, so that jobs which differ only in those become equal. */
 import { sortTexts } from "../../base/units/lists.ts";
 import type { Container } from "../../kube/api/containers.ts";
-import { isProxyContainer, MESHES } from "../../kube/api/meshes.ts";
 import type { KubernetesObject } from "../../kube/api/objects.ts";
-import { isExemptFromInjection } from "../../kube/read/mesh-proxies.ts";
 import { METRICS_PROXY, selectsOnePod, tellingSuffix } from "../../kube/rules/service-clients.ts";
 import { podSpecOf } from "../../kube/rules/workload-kinds.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { isDataStorePort, isNamedAfterDataStore } from "../../scenario/applications/data-stores.ts";
 import { TCP_PORTS } from "../../scenario/compile/mesh-policies.ts";
 import type { TrialJob } from "../trials/types.ts";
@@ -79,7 +78,8 @@ function isRoleRead(role: Role, { longLived }: TrialJob, objects: readonly Kuber
         // The finding about long-lived connections states the port.
         longLived.some(({ port }) => port !== undefined) ||
         containersIn(objects).some(
-          ({ name, ports }) => isProxyContainer(name) || ports.some(({ hostPort }) => hostPort > 0),
+          ({ name, ports }) =>
+            KNOWN_PRODUCTS.meshes.injectors.has(name) || ports.some(({ hostPort }) => hostPort > 0),
         )
       );
     default:
@@ -109,7 +109,7 @@ function isValueRead(role: Role, value: Value, objects: readonly KubernetesObjec
       // An object without a namespace is in `default`.
       return value === "default" || value.startsWith("kube-") || isExemptFromInjection(value);
     case "container":
-      return isProxyContainer(value);
+      return KNOWN_PRODUCTS.meshes.injectors.has(value);
     case "host":
       return value.includes("*");
     case "image":
@@ -119,14 +119,21 @@ function isValueRead(role: Role, value: Value, objects: readonly KubernetesObjec
   }
 }
 
+function isExemptFromInjection(namespace: string): boolean {
+  return KNOWN_PRODUCTS.meshes.simulated.some(({ ignoredNamespaces }) =>
+    ignoredNamespaces.includes(namespace),
+  );
+}
+
 function isImageRead(image: string, objects: readonly KubernetesObject[]): boolean {
   // The image tells whether a proxy is still to be injected, and whether a port belongs to a data store or its exporter.
   const decides = ({ name, ports }: Container): boolean =>
-    isProxyContainer(name) || ports.some(({ containerPort }) => isDataStorePort(containerPort));
+    KNOWN_PRODUCTS.meshes.injectors.has(name) ||
+    ports.some(({ containerPort }) => isDataStorePort(containerPort));
   return (
     isNamedAfterDataStore(image) ||
     image.includes(METRICS_PROXY) ||
-    Object.values(MESHES).some(({ oldControlPlane }) => oldControlPlane.test(image)) ||
+    KNOWN_PRODUCTS.meshes.simulated.some(({ oldControlPlane }) => oldControlPlane.test(image)) ||
     containersIn(objects).some((one) => one.image === image && decides(one))
   );
 }

@@ -4,7 +4,6 @@
  */
 
 import { type Micros, SECOND } from "../../base/units/time.ts";
-import { MESHES } from "../../kube/api/meshes.ts";
 import { gracePeriodUs, sidecarsOf } from "../../kube/api/pods.ts";
 import type { ClusterCore } from "../core.ts";
 import type { PodRecord } from "../store/records.ts";
@@ -129,7 +128,7 @@ export class PodTermination {
     const exitUs =
       worker.running || isInitialising ? this.#workers.sampleUs(worker, "termination", terminationUs) : 0;
     // The proxy of a mesh has its own times.
-    const proxy = spec.meshProxy && MESHES[spec.meshProxy.mesh].container;
+    const proxy = spec.meshProxy?.container;
     const own = proxy === undefined ? spec.containers : spec.containers.filter(({ name }) => name !== proxy);
     const containersUs = containersTerminationUs(worker.running ? own : [], graceUs, exitUs);
     const sidecars = sidecarsOf(spec).filter(

@@ -17,7 +17,6 @@ import { type PendingReasons, pendingReasonText } from "../../base/metrics/pendi
 import type { PodProblem } from "../../base/metrics/state-facts.ts";
 import { storageCause } from "../../base/metrics/storage-faults.ts";
 import { durationText } from "../../base/units/duration-text.ts";
-import { MESHES } from "../../kube/api/meshes.ts";
 import { faultText } from "../../kube/api/pod-faults.ts";
 import { budgetLimitOf } from "../../kube/rules/disruption-budgets.ts";
 import { CLUSTER_AUTOSCALER_REMOVAL, KARPENTER_REMOVAL } from "../autoscaling/node-removals.ts";
@@ -270,7 +269,7 @@ export class PodLosses {
       if (this.#core.sim.now >= this.#core.model.warmUpUs) this.#workload(object).exitedEarly.add(pod.id);
       const { meshProxy } = pod.template.spec;
       const facts = meshProxy?.outlivesApplication === false && {
-        proxyDrainSetting: MESHES[meshProxy.mesh].drainSetting,
+        proxyDrainSetting: meshProxy.drainSetting,
       };
       const failure = this.#reasons.get(pod)?.failure;
       return { kind: "exitedEarly", object, effect: "direct", failure, ...(facts && { facts }) };

@@ -50,9 +50,6 @@ const HARMLESS: Readonly<Record<string, string>> = {
   "externaldns.k8s.io": "*",
   "secrets.hashicorp.com": "*",
   "onepassword.com": "OnePasswordItem",
-  "telemetry.istio.io": "*",
-  "networking.istio.io": "Gateway",
-  "security.istio.io": "PeerAuthentication",
 };
 
 export function isHarmless(group: string, kind: string): boolean {

@@ -1,8 +1,9 @@
 /** Builds the container that a webhook injects, with the resources that the pod's annotations set. */
-import { parseQuantity } from "../../base/units/quantity.ts";
+import { parseQuantity, QUANTITY_EXPECTED } from "../../base/units/quantity.ts";
 import type { Container, ResourceRequirements } from "../api/containers.ts";
-import type { InjectedSidecar } from "../api/meshes.ts";
 import type { Labels, ResourceList } from "../api/metadata.ts";
+import type { Field } from "./field.ts";
+import type { AnnotationCheck, InjectedSidecar, KnownMeshes } from "./meshes.ts";
 
 /** `written` is a container of the pod that customises the injected one. */
 export function injectedContainer(
@@ -25,7 +26,25 @@ export function injectedContainer(
   };
 }
 
-/** One annotation replaces all of Istio's defaults (the template "resources" in injection-template.yaml). */
+/** The API server accepts any text in an annotation, so an invalid value is only a warning. */
+export function checkProxyAnnotations(annotations: Field, { sidecars, simulated }: KnownMeshes): void {
+  if (!annotations.present) return;
+  const check = ({ key, isValid, expected }: AnnotationCheck): void => {
+    const field = annotations.at(key);
+    if (typeof field.value === "string" && !isValid(field.value))
+      field.problem(`expected ${expected}; the proxy's default is simulated`, { warning: "invalidValue" });
+  };
+  for (const { resourceAnnotations } of sidecars)
+    for (const keys of [resourceAnnotations.requests, resourceAnnotations.limits])
+      for (const key of Object.values(keys)) check({ key, isValid: isAmount, expected: QUANTITY_EXPECTED });
+  for (const { annotationChecks } of simulated) annotationChecks.forEach(check);
+}
+
+function isAmount(text: string): boolean {
+  return (parseQuantity(text) ?? -1n) >= 0n;
+}
+
+/** One annotation replaces all defaults (as in Istio's template "resources" in injection-template.yaml). */
 function resourcesOf(
   { resources, resourceAnnotations }: InjectedSidecar,
   annotations: Labels,

@@ -1,5 +1,6 @@
 /** The table of modelled kinds, with the API group and the reader of each. */
 
+import type { MeshObject } from "../api/meshes.ts";
 import type { BatchObject, KubernetesObject } from "../api/objects.ts";
 import type { WorkloadObject } from "../api/workloads.ts";
 import { WORKLOAD_KINDS } from "../rules/workload-kinds.ts";
@@ -18,7 +19,6 @@ import { readCronJob } from "./kinds/cron-job.ts";
 import { readResourceClaim, readResourceClaimTemplate } from "./kinds/device-claims.ts";
 import { readDeviceClass, readResourceSlice } from "./kinds/devices.ts";
 import { readGateway, readReferenceGrant } from "./kinds/gateways.ts";
-import { readDestinationRule, readVirtualService } from "./kinds/istio.ts";
 import { readNodeClaim, readNodePool } from "./kinds/karpenter.ts";
 import { readLimitRange, readResourceQuota } from "./kinds/limits.ts";
 import { readControllerClass, readTargetGroupBinding } from "./kinds/load-balancers.ts";
@@ -37,6 +37,7 @@ import {
   readVolumeAttachment,
 } from "./kinds/volumes.ts";
 import { readWebhookConfiguration } from "./kinds/webhooks.ts";
+import type { KnownProducts } from "./products.ts";
 import type { ReadOptions } from "./read-options.ts";
 
 type Reader = (object: Field, options: ReadOptions) => KubernetesObject;
@@ -48,9 +49,9 @@ interface KindReader extends Pick<BatchKind, "unmodelled"> {
   readonly read: Reader;
 }
 
-/** The API group and the reader of every modelled kind that is not a workload. */
+/** The API group and the reader of every modelled kind that is not a workload. A mesh supplies those of its kinds. */
 const OTHER_KINDS: Readonly<
-  Record<Exclude<KubernetesObject, WorkloadObject | BatchObject>["kind"], KindReader>
+  Record<Exclude<KubernetesObject, WorkloadObject | BatchObject | MeshObject>["kind"], KindReader>
 > = {
   Pod: { group: "", read: readPod },
   CronJob: { group: "batch", read: readCronJob },
@@ -76,8 +77,6 @@ const OTHER_KINDS: Readonly<
   HTTPRoute: { group: "gateway.networking.k8s.io", read: readHttpRoute },
   Gateway: { group: "gateway.networking.k8s.io", read: readGateway },
   ReferenceGrant: { group: "gateway.networking.k8s.io", read: readReferenceGrant },
-  VirtualService: { group: "networking.istio.io", read: readVirtualService },
-  DestinationRule: { group: "networking.istio.io", read: readDestinationRule },
   NetworkPolicy: { group: "networking.k8s.io", read: readNetworkPolicy },
   MutatingWebhookConfiguration: {
     group: "admissionregistration.k8s.io",
@@ -101,21 +100,37 @@ const OTHER_KINDS: Readonly<
   VolumeAttachment: { group: "storage.k8s.io", read: readVolumeAttachment },
 };
 
-export const KINDS = {
-  ...Object.fromEntries(
-    Object.entries(WORKLOAD_KINDS).map(([kind, { apiVersion, read }]): [string, KindReader] => [
-      kind,
-      { group: groupOf(apiVersion), read },
-    ]),
-  ),
-  ...OTHER_KINDS,
-} as Readonly<Record<KubernetesObject["kind"], KindReader>>;
+const KINDS: ReadonlyMap<string, KindReader> = new Map([
+  ...Object.entries(WORKLOAD_KINDS).map(([kind, { apiVersion, read }]): [string, KindReader] => [
+    kind,
+    { group: groupOf(apiVersion), read },
+  ]),
+  ...Object.entries(OTHER_KINDS),
+]);
 
-/** Returns every kind that has a reader, with its API group. */
-export function modelledKinds(): { readonly kind: string; readonly group: string }[] {
+/** `kind` must be one that {@link isModelled} accepts. */
+export function readerOf(kind: KubernetesObject["kind"], products: KnownProducts): KindReader {
+  const reader = findReader(kind, products);
+  if (reader === undefined) throw new Error(`${kind} has no reader`);
+  return reader;
+}
+
+function findReader(kind: string, products: KnownProducts): KindReader | undefined {
+  return KINDS.get(kind) ?? meshReaders(products).find(([meshKind]) => meshKind === kind)?.[1];
+}
+
+function meshReaders({ meshes: { routing } }: KnownProducts): [string, KindReader][] {
+  if (routing === undefined) return [];
+  return Object.entries(routing.readers).map(([kind, read]) => [kind, { group: routing.group, read }]);
+}
+
+/** Returns every kind that has a reader, with its API group, in the order in which a snapshot has them. */
+export function modelledKinds(products: KnownProducts): { readonly kind: string; readonly group: string }[] {
+  const afterRoutes = [...KINDS.keys()].indexOf("ReferenceGrant") + 1;
+  const readers = [...KINDS].toSpliced(afterRoutes, 0, ...meshReaders(products));
   return [
-    ...Object.entries(KINDS).flatMap(([kind, { group, otherGroup }]) =>
-      [group, otherGroup ?? []].flat().map((one) => ({ kind, group: one })),
+    ...readers.flatMap(([kind, { group, otherGroup }]) =>
+      [group, otherGroup ?? []].flat().map((apiGroup) => ({ kind, group: apiGroup })),
     ),
     ...BATCH_KINDS.filter(({ isFile }) => isFile !== true).map(({ kind, group }) => ({ kind, group })),
   ];
@@ -124,11 +139,15 @@ export function modelledKinds(): { readonly kind: string; readonly group: string
 /** Former API groups of supported kinds, which still appear in old files. */
 const OLD_GROUPS: ReadonlySet<string> = new Set(["extensions"]);
 
-export function isModelled(kind: string, apiVersion: Field): kind is KubernetesObject["kind"] {
-  if (!Object.hasOwn(KINDS, kind)) return false;
+export function isModelled(
+  kind: string,
+  apiVersion: Field,
+  products: KnownProducts,
+): kind is KubernetesObject["kind"] {
+  const reader = findReader(kind, products);
+  if (reader === undefined) return false;
   const version = apiVersion.optionalString();
   if (version === undefined) return true;
   const group = groupOf(version);
-  const reader = KINDS[kind as KubernetesObject["kind"]];
   return group === reader.group || group === reader.otherGroup || OLD_GROUPS.has(group);
 }

@@ -18,7 +18,7 @@ import { GatedFeatures } from "./gated-features.ts";
 import { IgnoredObjects } from "./ignored-objects.ts";
 import { SETUP_JOB, transientKindOf } from "./install-hooks.ts";
 import { readDocuments } from "./json-documents.ts";
-import { isModelled, KINDS } from "./kind-readers.ts";
+import { isModelled, readerOf } from "./kind-readers.ts";
 import { isNodePatch } from "./kinds/cluster.ts";
 import { hasDurationAnnotation } from "./kinds/cron-job.ts";
 import { hasLonghornSettings, longhornSettingsIn } from "./longhorn-settings.ts";
@@ -144,10 +144,10 @@ class ManifestReader {
       warn: (field, message) => this.#ignored.note(field, message),
       put: (field, kind, isValidated) => {
         if (kind === "Secret") this.#options.configuration?.addSource(kind, field);
-        if (!isModelled(kind, field.at("apiVersion"))) return true;
+        if (!isModelled(kind, field.at("apiVersion"), this.#options.products)) return true;
         const errorsBefore = this.#problems.errorCount;
         const object = readOrLeaveOut(field, kind, (own) => {
-          const read = KINDS[kind].read(own, this.#options);
+          const read = readerOf(kind, this.#options.products).read(own, this.#options);
           if (isValidated) checkObject(own.onlyWarning(), kind, { isSnapshot: false, toApply: false });
           return read;
         });
@@ -155,7 +155,7 @@ class ManifestReader {
         const key = keyOf(kind, object.metadata.namespace, object.metadata.name);
         if (!this.#seen.has(key)) {
           this.#gated.note(kind, field);
-          noteUnmodelledFields(kind, field, this.#ignored);
+          noteUnmodelledFields(kind, field, this.#ignored, this.#options.products);
         }
         this.#seen.set(key, { object, field });
         return this.#problems.errorCount === errorsBefore;
@@ -202,7 +202,7 @@ class ManifestReader {
     for (const [field, message] of unmodelledQueueFields(object, kind)) this.#noteBatchField(field, message);
     const batchKind = batchKindOf(object, kind);
     if (batchKind !== undefined) this.#readBatchKind(object.quotingOnly(this.#reduced), batchKind);
-    else if (isModelled(kind, object.at("apiVersion"))) this.#read(object, kind);
+    else if (isModelled(kind, object.at("apiVersion"), this.#options.products)) this.#read(object, kind);
     else this.#ignore(object, kind);
   }
 
@@ -237,12 +237,12 @@ class ManifestReader {
       this.#ignore(object, kind);
     } else {
       const read = readOrLeaveOut(object, kind, (field) => {
-        const found = KINDS[kind].read(field, this.#options);
+        const found = readerOf(kind, this.#options.products).read(field, this.#options);
         checkObject(field, kind, rules);
         return found;
       });
       if (read !== undefined) this.#keep(withCheckedStamp(read, object), object);
-      for (const [field, message] of unmodelledFieldsOf(object, KINDS[kind]))
+      for (const [field, message] of unmodelledFieldsOf(object, readerOf(kind, this.#options.products)))
         this.#noteBatchField(field, message);
     }
   }
@@ -271,14 +271,14 @@ class ManifestReader {
   #item(item: Field, listKind: string, apiVersion: () => Field): void {
     const kind = listKind.slice(0, -"List".length);
     if (kind === "" || item.at("kind").present) this.#object(item);
-    else if (isModelled(kind, apiVersion())) this.#read(item, kind);
+    else if (isModelled(kind, apiVersion(), this.#options.products)) this.#read(item, kind);
     else this.#object(item.withDefaults({ kind, apiVersion: apiVersion().value }));
   }
 
   /**
    * Adds an object to the result. Identical copies of an object count as one, as with kubectl apply.
    * Differing definitions are an error, except for the kinds in `SHARED_KINDS`, where the last one wins, and for
-   * Istio's, where it wins with a warning.
+   * those of a mesh, where it wins with a warning.
    */
   #keep(object: KubernetesObject, field: Field): void {
     const { name, namespace } = object.metadata;
@@ -292,10 +292,10 @@ class ManifestReader {
     if (first === undefined) {
       this.#seen.set(key, read);
       this.#gated.note(object.kind, field);
-      noteUnmodelledFields(object.kind, field, this.#ignored);
+      noteUnmodelledFields(object.kind, field, this.#ignored, this.#options.products);
     } else if (SHARED_KINDS.has(object.kind)) {
       this.#seen.set(key, object.kind === "Namespace" ? { ...first, object } : read);
-      noteUnmodelledFields(object.kind, field, this.#ignored);
+      noteUnmodelledFields(object.kind, field, this.#ignored, this.#options.products);
     } else if (!isDeepEqual(first.object, object)) {
       const { file, line } = first.field.in("metadata", "name").position();
       const conflict = `${describe(object.kind, namespace, name)} has a different definition at ${file}:${line}`;
@@ -308,7 +308,7 @@ class ManifestReader {
           "feature",
           reason,
         );
-        noteUnmodelledFields(object.kind, field, this.#ignored);
+        noteUnmodelledFields(object.kind, field, this.#ignored, this.#options.products);
       } else
         field.in("metadata", "name").problem(`expected each object once, ${conflict}`, { hideValue: true });
     }

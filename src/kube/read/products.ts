@@ -8,6 +8,7 @@
 
 import type { Field } from "./field.ts";
 import { isHarmless } from "./harmless-kinds.ts";
+import { KnownMeshes, type ProductMesh } from "./meshes.ts";
 import type { Mapping } from "./operators/manifest.ts";
 import { type Operator, operatorId } from "./operators/operator.ts";
 import { type AnnotationRule, annotationReducer } from "./reduce/allowed-annotations.ts";
@@ -19,6 +20,8 @@ export interface ProductObjects {
   readonly kinds?: readonly CustomKinds[];
   /** The annotations that are read. A reduced copy of the manifests drops all others. */
   readonly annotations?: readonly AnnotationRule[];
+  /** Set if it is a service mesh, or injects a sidecar as one does. */
+  readonly mesh?: ProductMesh;
   /** Without it, a reduced copy has only the kind, the name and the `keptPaths` of an object that no operator reads. */
   readonly reducer?: ObjectReducer;
   /** They match the lines of its configuration that have several words, but no credential. A patch may show these. */
@@ -58,6 +61,7 @@ export class KnownProducts {
   /** In the order in which their resources are expanded. */
   readonly operators: readonly Operator[];
   readonly operatorFields: OperatorFields;
+  readonly meshes: KnownMeshes;
   /** Returns the part of an annotation's value that the simulation needs, or undefined if it is not read. */
   readonly reducedAnnotation: (key: string, text: string) => string | undefined;
   readonly reducers: readonly ObjectReducer[];
@@ -67,6 +71,7 @@ export class KnownProducts {
   constructor(products: readonly ProductObjects[]) {
     this.operators = products.flatMap(({ operators = [] }) => operators).sort((a, b) => a.rank - b.rank);
     this.operatorFields = operatorFields(this.operators);
+    this.meshes = new KnownMeshes(products.flatMap(({ mesh }) => mesh ?? []));
     this.reducedAnnotation = annotationReducer(products.flatMap(({ annotations = [] }) => annotations));
     this.reducers = products.flatMap(({ reducer }) => reducer ?? []);
     this.#plainSettings = products.flatMap(({ plainSettings = [] }) => plainSettings);

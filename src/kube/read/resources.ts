@@ -15,13 +15,13 @@ export interface ApiResource {
   readonly isForOperator: boolean;
 }
 
-export function modelledResources({ operators }: KnownProducts): ApiResource[] {
-  const ofOperators = operators.flatMap(({ group, kind, plural, reads = [] }) => [
+export function modelledResources(products: KnownProducts): ApiResource[] {
+  const ofOperators = products.operators.flatMap(({ group, kind, plural, reads = [] }) => [
     resourceOf(kind, group, true, plural),
     ...reads.map((otherKind) => resourceOf(otherKind, group, true)),
   ]);
   return [
-    ...modelledKinds().map(({ kind, group }) => resourceOf(kind, group, false)),
+    ...modelledKinds(products).map(({ kind, group }) => resourceOf(kind, group, false)),
     ...ofOperators,
     ...named(),
   ];

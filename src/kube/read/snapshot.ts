@@ -174,7 +174,7 @@ export function reducedSnapshot(
   products: KnownProducts,
   { owned = false } = {},
 ): ManifestGroup[] {
-  const snapshot = owned ? given : withWrittenAdditions(given);
+  const snapshot = owned ? given : withWrittenAdditions(given, products);
   const state = presentState(owned ? snapshot.objects : []);
   const isKept = keptObjectTest(snapshot.objects, owned, state);
   const kept = snapshot.objects.flatMap((object, index) => {

@@ -4,14 +4,14 @@
  */
 
 import { VOLCANO_SCHEDULER } from "../api/gangs.ts";
-import { isProxyContainer } from "../api/meshes.ts";
 import type { KubernetesObject } from "../api/objects.ts";
 import { isLoadBalancerGate } from "../api/well-known.ts";
 import { itemsOf } from "./api-rules/rule.ts";
 import type { Field } from "./field.ts";
 import type { IgnoredObjects } from "./ignored-objects.ts";
-import { checkProxyAnnotations } from "./proxy-config.ts";
-import { meshRoutingNotes, otherMeshNotes } from "./unmodelled-meshes.ts";
+import { checkProxyAnnotations } from "./injected-container.ts";
+import type { KnownProducts } from "./products.ts";
+import { otherMeshNotes } from "./unmodelled-meshes.ts";
 import { multiClusterNotes } from "./unmodelled-multi-cluster.ts";
 
 interface UnmodelledField {
@@ -206,10 +206,12 @@ export function noteUnmodelledFields(
   kind: KubernetesObject["kind"],
   field: Field,
   ignored: IgnoredObjects,
+  products: KnownProducts,
 ): void {
   const spec = kind === "CronJob" ? field.in("spec", "jobTemplate", "spec") : field.at("spec");
   const template = kind === "Pod" || kind === "Namespace" ? field : spec.at("template");
-  checkProxyAnnotations(template.in("metadata", "annotations"));
+  const { meshes } = products;
+  checkProxyAnnotations(template.in("metadata", "annotations"), meshes);
   if (ignored.schedulingOnly) return;
   const pod = kind === "Pod" ? spec : spec.in("template", "spec");
   const note = (parent: Field, fields: readonly UnmodelledField[]): void => {
@@ -221,13 +223,13 @@ export function noteUnmodelledFields(
   note(spec, FIELDS_BY_KIND[kind === "CronJob" ? "Job" : kind] ?? []);
   note(pod, POD_FIELDS);
   for (const [at, message] of template.present
-    ? otherMeshNotes(template, ignored.withoutCalls)
-    : meshRoutingNotes(kind, field))
+    ? otherMeshNotes(template, meshes, ignored.withoutCalls)
+    : meshes.all.flatMap((mesh) => mesh.routingNotes?.(kind, field) ?? []))
     ignored.note(at, message);
   for (const [at, message] of [field, template].flatMap(multiClusterNotes)) ignored.mention(at, message);
   for (const container of itemsOf(pod.at("containers"))) {
     // The postStart hook of a mesh's proxy holds back the application, which the model of the mesh covers.
-    if (!isProxyContainer(String(container.at("name").value))) note(container, CONTAINER_FIELDS);
+    if (!meshes.injectors.has(String(container.at("name").value))) note(container, CONTAINER_FIELDS);
   }
   for (const webhook of itemsOf(field.at("webhooks"))) note(webhook, WEBHOOK_FIELDS);
   if (kind === "HTTPRoute") for (const rule of itemsOf(spec.at("rules"))) note(rule, HTTP_ROUTE_RULE_FIELDS);

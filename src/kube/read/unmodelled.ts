@@ -107,7 +107,7 @@ export function effectOf(object: Field, kind: string, products: KnownProducts): 
       text: "the workloads that it installs are missing unless you add their manifests",
     };
   if (products.isHarmless(group, kind)) return undefined;
-  if (isMeshGroup(group)) return { type: "feature", text: MESH_OBJECT_EFFECT };
+  if (isMeshGroup(group, products.meshes)) return { type: "feature", text: MESH_OBJECT_EFFECT };
   const effect = unknownEffect(object, group);
   return { type: effect.type, text: multiClusterEffect(group) ?? effect.text };
 }

@@ -8,16 +8,17 @@ import { withPodAdditions } from "../rules/snapshot/pod-additions.ts";
 import { topControllers } from "../rules/snapshot/workloads.ts";
 import { isWorkload } from "../rules/workload-kinds.ts";
 import type { Mapping } from "./operators/manifest.ts";
+import type { KnownProducts } from "./products.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /**
  * The copy has no ReplicaSets of Deployments either, so it compares their pods with the Deployment's template. During
  * a rollout, the copy's pods are then as large as the old pods and as the new ones.
  */
-export function withWrittenAdditions({ objects, raw }: Snapshot): Snapshot {
+export function withWrittenAdditions({ objects, raw }: Snapshot, products: KnownProducts): Snapshot {
   const controllerAbove = topControllers(objects);
   const evidence = objects.filter((object) => object.kind === "Pod" || !controllerAbove(object));
-  const changed = withPodAdditions(objects, evidence);
+  const changed = withPodAdditions(objects, evidence, products.meshes.injectors);
   const written = raw.map((manifest, index) => {
     const object = changed[index];
     const template = valueAt(manifest, ["spec", "template"]);

@@ -10,7 +10,7 @@ import { closestOf } from "../../base/spelling.ts";
 import type { WarningKind } from "../../base/warnings.ts";
 import type { Container } from "../api/containers.ts";
 import type { PriorityClass } from "../api/disruptions.ts";
-import { DAPR, isProxyContainer } from "../api/meshes.ts";
+import type { Injectors } from "../api/meshes.ts";
 import type { ResourceQuota } from "../api/namespaces.ts";
 import type { KubernetesObject } from "../api/objects.ts";
 import type { PodSpec } from "../api/pods.ts";
@@ -53,6 +53,8 @@ export interface AdmissionOptions {
   readonly defaultTolerationSeconds?: { readonly notReady: number; readonly unreachable: number } | undefined;
   /** Enables the PodTolerationRestriction plugin, which is off by default (DefaultOffAdmissionPlugins). */
   readonly podTolerationRestriction?: boolean;
+  /** Without them, every container counts as the application's. */
+  readonly injectors?: Injectors;
   /** The file name to show in errors and warnings, such as the scenario's file. */
   readonly file: string;
 }
@@ -85,7 +87,7 @@ export function admitObjects(
         `${object.kind} ${namespace}/${object.metadata.name}: ${path}`,
       );
       const withRequests = ranges.admit(withRuntime, namespace);
-      for (const { message, warning } of limitProblems(ranges, withRequests, object)) {
+      for (const { message, warning } of limitProblems(ranges, withRequests, object, options)) {
         problems.add({
           file: options.file,
           path: `${object.kind} ${namespace}/${object.metadata.name}: ${path}`,
@@ -160,12 +162,14 @@ function limitProblems(
   ranges: LimitRanges,
   spec: PodSpec,
   { kind, metadata: { namespace, name } }: KubernetesObject,
+  { injectors }: AdmissionOptions,
 ): { message: string; warning?: WarningKind }[] {
   const reasons = ranges.refusals(spec, namespace);
-  const hasDapr = spec.containers.some((container) => container.name === DAPR.container);
-  const injector = spec.meshProxy?.mesh ?? (hasDapr ? "Dapr" : undefined);
+  const injected = spec.containers.flatMap((container) => injectors?.get(container.name) ?? []);
+  // A pod with a proxy and without `meshProxy` is a gateway, whose proxy is the application.
+  const injector = spec.meshProxy?.mesh ?? injected.find(({ isMeshProxy }) => !isMeshProxy)?.name;
   if (injector !== undefined && reasons.length > 0) {
-    const isOfApplication = (container: Container): boolean => !isProxyContainer(container.name);
+    const isOfApplication = (container: Container): boolean => !injectors?.has(container.name);
     const withoutProxy = {
       ...spec,
       containers: spec.containers.filter(isOfApplication),

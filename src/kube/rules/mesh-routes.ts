@@ -1,4 +1,4 @@
-/** Finds the VirtualService and the DestinationRules by which Istio's proxies route the requests for a Service. */
+/** Finds the VirtualService and the DestinationRules by which proxies route the requests for a Service, as Istio's API defines. */
 import { isDeepEqual } from "../../base/units/plain-data.ts";
 import {
   type DestinationRule,
@@ -12,7 +12,7 @@ import type { Labels } from "../api/metadata.ts";
 import type { KubernetesObject } from "../api/objects.ts";
 import type { Service } from "../api/services.ts";
 
-export interface IstioDestination {
+export interface ResolvedDestination {
   readonly service: Service;
   /** `labels` is undefined if no DestinationRule defines the subset. */
   readonly subset: { readonly name: string; readonly labels: Labels | undefined } | undefined;
@@ -27,17 +27,17 @@ export type RouteGap = { readonly object: MeshObject } & (
   | { readonly kind: "unknownHost" | "otherName" | "unknownSubset"; readonly name: string }
 );
 
-export interface IstioRoute {
+export interface ResolvedRoute {
   readonly virtualService: VirtualService | undefined;
   /** The rule that the simulated requests match. */
   readonly rule: MeshRule | undefined;
-  readonly destinations: readonly IstioDestination[];
-  /** The objects that decide the route. It is empty if Istio's defaults apply. */
+  readonly destinations: readonly ResolvedDestination[];
+  /** The objects that decide the route. It is empty if the mesh's defaults apply. */
   readonly objects: readonly MeshObject[];
   readonly gaps: readonly RouteGap[];
 }
 
-export class IstioRoutes {
+export class RouteResolver {
   readonly #services: ReadonlyMap<string, Service>;
   /** These three are by host name, which may have a wildcard. */
   readonly #destinationRules: ReadonlyMap<string, readonly DestinationRule[]>;
@@ -68,7 +68,7 @@ export class IstioRoutes {
   }
 
   /** With `viaGateway`, a Service that the proxies of pods have no rules for gets those of the gateways. */
-  of(service: Service, viaGateway: boolean): IstioRoute {
+  of(service: Service, viaGateway: boolean): ResolvedRoute {
     const host = hostOf(service);
     const [first, ...others] = mostSpecific(this.#ofProxies, host).map(({ object }) => object);
     const candidates = [
@@ -143,7 +143,7 @@ export class IstioRoutes {
   #destination(
     service: Service,
     { subset: name, fraction }: MeshRule["destinations"][number],
-  ): IstioDestination {
+  ): ResolvedDestination {
     const rules = mostSpecific(this.#destinationRules, hostOf(service)).filter(isValid);
     const subset = rules.flatMap(({ subsets }) => subsets).find((one) => one.name === name);
     const policy = rules.find((one) => Object.keys(one.policy).length > 0)?.policy;

@@ -4,13 +4,17 @@ import { DESCRIPTION as cassandra } from "../cassandra/description.ts";
 import { DESCRIPTION as cloudnativepg } from "../cloudnativepg/description.ts";
 import { DESCRIPTION as cockroachdb } from "../cockroachdb/description.ts";
 import { DESCRIPTION as consul } from "../consul/description.ts";
+import { DESCRIPTION as dapr } from "../dapr/description.ts";
 import { DESCRIPTION as elasticsearch } from "../elasticsearch/description.ts";
 import { DESCRIPTION as etcd } from "../etcd/description.ts";
 import { DESCRIPTION as galera } from "../galera/description.ts";
+import { DESCRIPTION as istio } from "../istio/description.ts";
 import { DESCRIPTION as jobset } from "../jobset/description.ts";
 import { DESCRIPTION as kafka } from "../kafka/description.ts";
 import { DESCRIPTION as keda } from "../keda/description.ts";
+import { DESCRIPTION as kuma } from "../kuma/description.ts";
 import { DESCRIPTION as leaderWorkerSet } from "../leader-worker-set/description.ts";
+import { DESCRIPTION as linkerd } from "../linkerd/description.ts";
 import { DESCRIPTION as loki } from "../loki/description.ts";
 import { DESCRIPTION as minio } from "../minio/description.ts";
 import { DESCRIPTION as mongodb } from "../mongodb/description.ts";
@@ -31,13 +35,17 @@ export const DESCRIPTION_BY_PRODUCT = {
   cloudnativepg,
   cockroachdb,
   consul,
+  dapr,
   elasticsearch,
   etcd,
   galera,
+  istio,
   jobset,
   kafka,
   keda,
+  kuma,
   "leader-worker-set": leaderWorkerSet,
+  linkerd,
   loki,
   minio,
   mongodb,

@@ -2,11 +2,16 @@
 import { OBJECTS as argoRollouts } from "../argo-rollouts/objects.ts";
 import { OBJECTS as cloudnativepg } from "../cloudnativepg/objects.ts";
 import { OBJECTS as cockroachdb } from "../cockroachdb/objects.ts";
+import { OBJECTS as consul } from "../consul/objects.ts";
+import { OBJECTS as dapr } from "../dapr/objects.ts";
 import { OBJECTS as elasticsearch } from "../elasticsearch/objects.ts";
+import { OBJECTS as istio } from "../istio/objects.ts";
 import { OBJECTS as jobset } from "../jobset/objects.ts";
 import { OBJECTS as kafka } from "../kafka/objects.ts";
 import { OBJECTS as keda } from "../keda/objects.ts";
+import { OBJECTS as kuma } from "../kuma/objects.ts";
 import { OBJECTS as leaderWorkerSet } from "../leader-worker-set/objects.ts";
+import { OBJECTS as linkerd } from "../linkerd/objects.ts";
 import { OBJECTS as minio } from "../minio/objects.ts";
 import { OBJECTS as mongodb } from "../mongodb/objects.ts";
 import { OBJECTS as patroni } from "../patroni/objects.ts";
@@ -19,11 +24,16 @@ export const OBJECTS_BY_PRODUCT = {
   "argo-rollouts": argoRollouts,
   cloudnativepg,
   cockroachdb,
+  consul,
+  dapr,
   elasticsearch,
+  istio,
   jobset,
   kafka,
   keda,
+  kuma,
   "leader-worker-set": leaderWorkerSet,
+  linkerd,
   minio,
   mongodb,
   patroni,

@@ -100,7 +100,7 @@ export class Manifests {
   /** Returns the workload's pod with the proxy that its labels and annotations ask for. */
   injectedSpecOf(workload: WorkloadObject): PodSpec {
     this.#injected ??= new Map(
-      withMeshProxies([...this.#workloads.values()], this.#injection).map((one) => [
+      withMeshProxies([...this.#workloads.values()], KNOWN_PRODUCTS.meshes, this.#injection).map((one) => [
         subjectOf(one),
         podSpecOf(one),
       ]),
@@ -111,9 +111,13 @@ export class Manifests {
   /** Returns the proxy that a mesh adds to the workload's pods, also if only the pods of a snapshot show it. */
   meshProxyOf(workload: WorkloadObject): MeshProxy | undefined {
     const neighbours = this.#namespaces.get(workload.metadata.namespace) ?? [];
-    if (!neighbours.some((one) => one.kind === "Pod" && meshIn(one.spec)))
+    if (!neighbours.some((object) => object.kind === "Pod" && meshIn(object.spec, KNOWN_PRODUCTS.meshes)))
       return this.injectedSpecOf(workload).meshProxy;
-    const [injected] = withMeshProxies(withPodAdditions([workload], neighbours), this.#injection);
+    const [injected] = withMeshProxies(
+      withPodAdditions([workload], neighbours, KNOWN_PRODUCTS.meshes.injectors),
+      KNOWN_PRODUCTS.meshes,
+      this.#injection,
+    );
     return injected && podSpecOf(injected)?.meshProxy;
   }
 

@@ -1,9 +1,6 @@
 /** Makes the proxy of a mesh outlive a preStop sleep. Once the proxy has exited, no request reaches the application. */
-import { isDeepEqual } from "../../base/units/plain-data.ts";
 import { SECOND } from "../../base/units/time.ts";
-import { ISTIO_PROXY_CONFIG, MESHES } from "../../kube/api/meshes.ts";
-import { parsedProxyConfig } from "../../kube/read/proxy-config.ts";
-import { writeYaml } from "../../kube/read/yaml.ts";
+import { MESH_FACETS, proxyOf } from "../../scenario/compile/mesh-policies.ts";
 import type { FixTarget } from "../manifests/targets.ts";
 import { type RemedyStep, setMembers } from "./remedy.ts";
 
@@ -18,30 +15,15 @@ export function longerProxyDrain(
   const proxy = manifests.meshProxyOf(workload);
   if (source === undefined || pod === undefined || proxy === undefined) return undefined;
   if (proxy.outlivesApplication || proxy.drainUs > sleepSeconds * SECOND) return undefined;
-  const { drainSetting } = MESHES[proxy.mesh];
   const seconds = Math.ceil(sleepSeconds) + MARGIN_SECONDS;
-  const config = withSetting(
-    workload.template.annotations[ISTIO_PROXY_CONFIG] ?? "",
-    drainSetting,
-    `${seconds}s`,
-  );
-  if (config === undefined) return undefined;
-  const annotations =
-    proxy.mesh === "Istio" ? { [ISTIO_PROXY_CONFIG]: config } : { [drainSetting]: String(seconds) };
+  const written = workload.template.annotations;
+  // The annotations are left alone if any mesh cannot read its settings in them.
+  if (MESH_FACETS.some((facet) => facet.proxy && !facet.proxy.drainAnnotations(written, seconds)))
+    return undefined;
+  const annotations = proxyOf(proxy.mesh).drainAnnotations(written, seconds);
+  if (annotations === undefined) return undefined;
   return {
-    summary: `${seconds}s for ${proxy.mesh}'s ${drainSetting.split("/").at(-1)}`,
+    summary: `${seconds}s for ${proxy.mesh}'s ${proxy.drainSetting.split("/").at(-1)}`,
     edits: setMembers(source, [...pod.slice(0, -1), "metadata", "annotations"], annotations),
   };
-}
-
-/** Keeps the comments of YAML and the form of JSON. Returns undefined if the text is not a mapping. */
-function withSetting(text: string, key: string, value: string): string | undefined {
-  const config = parsedProxyConfig(text);
-  if (config === undefined) return undefined;
-  const changed = { ...config, [key]: value };
-  if (text.trimStart().startsWith("{")) return JSON.stringify(changed);
-  const appended = `${text.trimEnd()}\n${key}: ${value}\n`.trimStart();
-  return !(key in config) && isDeepEqual(parsedProxyConfig(appended), changed)
-    ? appended
-    : writeYaml(changed);
 }

@@ -17,6 +17,7 @@ import { firstNames } from "../applications/unrecognised.ts";
 import type { ScenarioSpec } from "../schema/scenario.ts";
 import { addProblem, type Place } from "../shape.ts";
 import type { CompiledCluster } from "./cluster.ts";
+import { MESH_FACETS } from "./mesh-policies.ts";
 
 const RULE_KINDS: readonly KubernetesObject["kind"][] = [
   "Ingress",
@@ -25,8 +26,8 @@ const RULE_KINDS: readonly KubernetesObject["kind"][] = [
   "DestinationRule",
 ];
 
-/** The annotations that configure ingress controllers, cloud load balancers and meshes. */
-const ROUTING_ANNOTATION = /ingress\.kubernetes\.io\/|load-balancer-|cloud\.google\.com\/neg$|linkerd\.io\//;
+/** The annotations that configure ingress controllers and cloud load balancers. */
+const ROUTING_ANNOTATION = /ingress\.kubernetes\.io\/|load-balancer-|cloud\.google\.com\/neg$/;
 
 /** Those among them that name a resource of the cluster's own region or account, and so differ between sound clusters. */
 const REGIONAL_ANNOTATION =
@@ -81,10 +82,17 @@ function affectedServices(
   return isRoute(used) && isRoute(written) ? servicesOfRules(differingRules(used.rules, written.rules)) : [];
 }
 
+function isRoutingAnnotation(key: string): boolean {
+  return (
+    ROUTING_ANNOTATION.test(key) ||
+    MESH_FACETS.some(({ routingAnnotations }) => routingAnnotations?.test(key))
+  );
+}
+
 /** Returns what decides where requests go, apart from the rules of a route. */
 function settingsOf(object: KubernetesObject): unknown {
   const annotations = Object.entries(object.metadata.annotations).filter(
-    ([key]) => ROUTING_ANNOTATION.test(key) && !REGIONAL_ANNOTATION.test(key),
+    ([key]) => isRoutingAnnotation(key) && !REGIONAL_ANNOTATION.test(key),
   );
   const settings =
     object.kind === "Service"

@@ -1,9 +1,7 @@
 /** Adds the proxies of service meshes to a scenario's pods, and states what it assumes about them. */
 import { listText } from "../../base/words.ts";
-import { ISTIO_INJECT } from "../../kube/api/meshes.ts";
 import type { KubernetesObject } from "../../kube/api/objects.ts";
 import { isSidecar, type PodSpec } from "../../kube/api/pods.ts";
-import { hasDaprSidecar } from "../../kube/read/dapr-sidecar.ts";
 import {
   meshIn,
   nativeChoice,
@@ -11,10 +9,11 @@ import {
   observedNativeSidecars,
   withMeshProxies,
 } from "../../kube/read/mesh-proxies.ts";
-import { controllerOf } from "../../kube/rules/snapshot/controllers.ts";
 import { isWorkload } from "../../kube/rules/workload-kinds.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { addAssumption, KEY } from "../assumptions.ts";
 import { addProblem } from "../shape.ts";
+import { MESH_FACETS } from "./mesh-policies.ts";
 import type { ObjectContext } from "./objects.ts";
 
 /** `cluster` also has the Nodes. */
@@ -23,8 +22,9 @@ export function injectProxies(
   cluster: readonly KubernetesObject[],
   { place, problems, nativeSidecars }: ObjectContext,
 ): KubernetesObject[] {
-  const injected = withMeshProxies(objects, { cluster, nativeSidecars });
-  const changed = newlyInjected(objects, injected);
+  const { meshes } = KNOWN_PRODUCTS;
+  const injected = withMeshProxies(objects, meshes, { cluster, nativeSidecars });
+  const changed = newlyInjected(objects, injected, meshes);
   for (const [mesh, own] of changed) {
     const text = `${mesh.name} injects its proxy with the default settings, except those in annotations`;
     addAssumption(place, ["workload", "manifests"], text, problems, KEY);
@@ -36,26 +36,11 @@ export function injectProxies(
     addAssumption(place, ["workload", "nativeSidecars"], native, problems, KEY);
   }
   const workloads = injected.filter(isWorkload);
-  if (workloads.some(({ template }) => hasDaprSidecar(template.spec))) {
-    const text =
-      "Dapr's sidecar has only the resources in its annotations, and its control plane never fails";
+  const withoutProxy = workloads.filter(({ template }) => !meshIn(template.spec, meshes));
+  for (const text of MESH_FACETS.flatMap(
+    (facet) => facet.assumptions?.({ all: workloads, withoutProxy }) ?? [],
+  ))
     addAssumption(place, ["workload", "manifests"], text, problems, KEY);
-  }
-  const drains = workloads.some(
-    ({ template: { spec } }) => spec.meshProxy?.mesh === "Istio" && !spec.meshProxy.outlivesApplication,
-  );
-  if (drains) {
-    const text = "Istio's terminationDrainDuration is not raised for the whole mesh";
-    addAssumption(place, ["workload", "manifests"], text, problems, KEY);
-  }
-  const declined = workloads.filter(
-    ({ template, metadata }) =>
-      template.annotations[ISTIO_INJECT] === "true" && !meshIn(template.spec) && !controllerOf(metadata),
-  );
-  if (declined.length > 0) {
-    const text = `Istio injects no proxy into ${namesOf(declined)}, in spite of the annotation ${ISTIO_INJECT}`;
-    addAssumption(place, ["workload", "manifests"], text, problems, KEY);
-  }
   const endless = changed
     .flatMap(([, own]) => own)
     .filter((one) => one.kind === "Job" && !hasNativeProxy(one.template.spec));
@@ -71,5 +56,6 @@ function namesOf(objects: readonly KubernetesObject[]): string {
 }
 
 function hasNativeProxy(spec: PodSpec): boolean {
-  return spec.initContainers.some((one) => isSidecar(one) && one.name === meshIn(spec)?.container);
+  const proxy = meshIn(spec, KNOWN_PRODUCTS.meshes)?.container;
+  return spec.initContainers.some((container) => isSidecar(container) && container.name === proxy);
 }

@@ -5,19 +5,20 @@ import { listText } from "../../base/words.ts";
 import type { MeshModel, MeshRouteModel } from "../../cluster/model/mesh.ts";
 import type { Model } from "../../cluster/model/model.ts";
 import type { TrafficModel } from "../../cluster/model/network.ts";
-import { isMeshObject, type MeshName } from "../../kube/api/meshes.ts";
+import { isMeshObject } from "../../kube/api/meshes.ts";
 import type { KubernetesObject } from "../../kube/api/objects.ts";
 import type { RouteObject } from "../../kube/api/routes.ts";
 import { compileMatchLabels } from "../../kube/api/selectors.ts";
 import type { Service } from "../../kube/api/services.ts";
 import { meshIn } from "../../kube/read/mesh-proxies.ts";
 import { routesOf } from "../../kube/rules/exposure.ts";
-import { type IstioRoute, IstioRoutes, type RouteGap } from "../../kube/rules/mesh-routes.ts";
+import { type ResolvedRoute, type RouteGap, RouteResolver } from "../../kube/rules/mesh-routes.ts";
 import { ownersOf, PodIndex } from "../../kube/rules/pod-index.ts";
 import { type ServiceClients, serviceClients } from "../../kube/rules/service-clients.ts";
 import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { addAssumption, KEY } from "../assumptions.ts";
-import { istioPolicy, linkerdPolicy, protocolOf } from "./mesh-policies.ts";
+import { MESH_FACETS, protocolOf, proxyOf, routingMesh } from "./mesh-policies.ts";
 import type { ObjectContext } from "./objects.ts";
 
 type Requests = Pick<Model, "objects" | "traffic" | "load"> & {
@@ -55,18 +56,18 @@ export function compileMesh(
 class MeshCompiler {
   readonly routes: MeshRouteModel[] = [];
   readonly gaps: MeshModel["gaps"][number][] = [];
-  readonly #istio: IstioRoutes;
+  readonly #resolver: RouteResolver;
   readonly #index: PodIndex;
   readonly #objects: ReadonlyMap<string, KubernetesObject>;
   readonly #clients: ReadonlyMap<string, ServiceClients>;
-  /** The Services behind an ingress controller, if that is Istio's gateway. */
+  /** The Services behind an ingress controller, if that is the gateway of a mesh. */
   readonly #isBehindGateway: (service: string) => boolean;
-  /** The namespaces with Istio's objects whose labels are unknown, and whose pods do not show them either. */
+  /** The namespaces with routing objects whose labels are unknown, and whose pods do not show them either. */
   readonly #unlabelled: ReadonlySet<string>;
-  readonly #assumedUsers: { readonly mesh: MeshName; readonly service: string }[] = [];
+  readonly #assumedUsers: { readonly mesh: string; readonly service: string }[] = [];
 
   constructor({ objects, entryPoints = [] }: Requests) {
-    this.#istio = new IstioRoutes(objects);
+    this.#resolver = new RouteResolver(objects);
     this.#index = new PodIndex(objects);
     this.#objects = new Map(objects.map((object) => [subjectOf(object), object]));
     this.#clients = serviceClients(objects);
@@ -74,7 +75,9 @@ class MeshCompiler {
     const controller = ingress && this.#service(nameOfTarget(ingress));
     const isGateway =
       controller !== undefined &&
-      this.#index.behind(controller).some(({ spec }) => meshIn(spec) !== undefined && !spec.meshProxy);
+      this.#index
+        .behind(controller)
+        .some(({ spec }) => meshIn(spec, KNOWN_PRODUCTS.meshes) !== undefined && !spec.meshProxy);
     this.#isBehindGateway = (service) => isGateway && ingress?.bypassedBy?.includes(service) !== true;
     const known = new Set(
       objects.flatMap((one) => {
@@ -92,15 +95,15 @@ class MeshCompiler {
     const name = nameOfTarget(users);
     const service = this.#service(name);
     if (service === undefined) return;
-    const route = this.#istio.of(service, true);
+    const route = this.#resolver.of(service, true);
     const hasGateway = route.objects.some((one) => one.kind === "VirtualService" && one.hasGateways);
     if (users.inCluster) {
       const own = this.#index.behind(service).find(({ spec }) => spec.meshProxy)?.spec.meshProxy?.mesh;
-      const mesh = own ?? (route.objects.length > 0 ? "Istio" : undefined);
+      const mesh = own ?? (route.objects.length > 0 ? routingMesh() : undefined);
       if (mesh !== undefined && this.#add(mesh, service, undefined, route, timeoutUs))
         this.#assumedUsers.push({ mesh, service: name });
     } else if (this.#isBehindGateway(name) || (hasGateway && this.#clients.get(name) !== "outside"))
-      this.#add("Istio", service, undefined, route, timeoutUs);
+      this.#add(routingMesh(), service, undefined, route, timeoutUs);
     else if (isSplit(service, route))
       this.#addGap(
         service,
@@ -111,9 +114,9 @@ class MeshCompiler {
   addCall(from: string, callee: string, timeoutUs: Micros): void {
     const [caller, service] = [this.#objects.get(from), this.#service(callee)];
     if (caller === undefined || service === undefined) return;
-    const assumed = this.#unlabelled.has(caller.metadata.namespace) ? "Istio" : undefined;
+    const assumed = this.#unlabelled.has(caller.metadata.namespace) ? routingMesh() : undefined;
     const mesh = podSpecOf(caller)?.meshProxy?.mesh ?? assumed;
-    if (mesh !== undefined) this.#add(mesh, service, from, this.#istio.of(service, false), timeoutUs);
+    if (mesh !== undefined) this.#add(mesh, service, from, this.#resolver.of(service, false), timeoutUs);
   }
 
   addHttpRoute(route: RouteObject): void {
@@ -133,37 +136,37 @@ class MeshCompiler {
         `the clients of ${listText(own.map(({ service }) => service))} are in the ${mesh} mesh`,
     );
     const namespaces = [...this.#unlabelled].map(
-      (name) => `the pods of namespace ${name} follow Istio's routes, but have no proxy (add its Namespace)`,
+      (name) =>
+        `the pods of namespace ${name} follow ${routingMesh()}'s routes, but have no proxy (add its Namespace)`,
     );
     const hasOutlierDetection = this.routes.some(({ destinations }) =>
       destinations.some(({ ejection }) => ejection?.minHealthyFraction !== undefined),
     );
-    const locality =
-      "clients with outlier detection use all zones, although Istio lets them prefer their own";
+    const locality = `clients with outlier detection use all zones, although ${routingMesh()} lets them prefer their own`;
     return [...users, ...namespaces, ...(hasOutlierDetection ? [locality] : [])];
   }
 
   /** Returns false if the proxies leave the choice of a pod to the client or to the node. */
   #add(
-    mesh: MeshName,
+    mesh: string,
     service: Service,
     from: string | undefined,
-    istio: IstioRoute,
+    route: ResolvedRoute,
     timeoutUs: Micros,
   ): boolean {
     const obstacle = this.#whyNotRouted(service);
     if (obstacle !== undefined) {
       // A DestinationRule alone sends no request to other pods.
-      if (istio.virtualService !== undefined || istio.gaps.length > 0)
-        this.#addGap(service, `${titleOf(istio)} is not simulated for ${obstacle}`);
+      if (route.virtualService !== undefined || route.gaps.length > 0)
+        this.#addGap(service, `${titleOf(route)} is not simulated for ${obstacle}`);
       return false;
     }
     const declared = protocolOf(service);
     // The rules for HTTP do not apply to a port of another protocol, so they show that clients use an HTTP port.
-    const protocol = declared === "tcp" && istio.rule?.isHttp && service.ports.length > 1 ? "http" : declared;
-    const isRouted = mesh === "Istio" && (protocol !== "tcp" || istio.rule?.isHttp !== true);
+    const protocol = declared === "tcp" && route.rule?.isHttp && service.ports.length > 1 ? "http" : declared;
+    const isRouted = mesh === routingMesh() && (protocol !== "tcp" || route.rule?.isHttp !== true);
     const whole = { service, subset: undefined, fraction: 1, policy: {} };
-    const destinations = (isRouted ? istio.destinations : [whole]).map(
+    const destinations = (isRouted ? route.destinations : [whole]).map(
       ({ service: to, subset, fraction, policy }) => {
         const { labels } = subset ?? { labels: {} };
         const matches = labels && compileMatchLabels(labels);
@@ -172,18 +175,22 @@ class MeshCompiler {
           subset,
           fraction,
           workloads: ownersOf(this.#index.behind(to).filter((pod) => matches?.(pod.labels))).map(subjectOf),
-          ...(mesh === "Istio"
-            ? istioPolicy(protocol, istio.rule, policy, timeoutUs)
-            : linkerdPolicy(protocol, to)),
+          ...proxyOf(mesh).policy({
+            protocol,
+            service: to,
+            rule: route.rule,
+            trafficPolicy: policy,
+            clientTimeoutUs: timeoutUs,
+          }),
         };
       },
     );
     const splitBy =
-      isRouted && isSplit(service, istio) && istio.virtualService ? nameOf(istio.virtualService) : undefined;
+      isRouted && isSplit(service, route) && route.virtualService ? nameOf(route.virtualService) : undefined;
     this.routes.push({ service: nameOf(service), from, isHttp: protocol !== "tcp", splitBy, destinations });
-    if (isRouted) for (const gap of istio.gaps) this.#addGap(service, gapText(gap));
-    else if (mesh === "Istio")
-      this.#addGap(service, `${titleOf(istio)} has rules for HTTP, but the port is for TCP`);
+    if (isRouted) for (const gap of route.gaps) this.#addGap(service, gapText(gap));
+    else if (mesh === routingMesh())
+      this.#addGap(service, `${titleOf(route)} has rules for HTTP, but the port is for TCP`);
     return true;
   }
 
@@ -193,7 +200,7 @@ class MeshCompiler {
     if (type === "ExternalName") return "a Service of type ExternalName";
     if (routing?.internalLocal) return "internalTrafficPolicy: Local";
     const { labels } = this.#objects.get(`namespace//${metadata.namespace}`)?.metadata ?? {};
-    return labels?.["istio.io/dataplane-mode"] === "ambient" ? "Istio's ambient mode" : undefined;
+    return labels && MESH_FACETS.map((facet) => facet.unsimulatedModeOf?.(labels)).find(Boolean);
   }
 
   #addGap(of: Service, reason: string): void {
@@ -212,7 +219,7 @@ function hasProxy(object: KubernetesObject): boolean {
   return podSpecOf(object)?.meshProxy !== undefined;
 }
 
-function isSplit(service: Service, { destinations }: IstioRoute): boolean {
+function isSplit(service: Service, { destinations }: ResolvedRoute): boolean {
   return destinations.some((one) => one.subset !== undefined || one.service !== service);
 }
 
@@ -230,7 +237,7 @@ function gapText(gap: RouteGap): string {
     case "otherName":
       return `${object} calls it ${gap.name}, but only a name without a dot or in svc.cluster.local is simulated`;
     case "competing":
-      return `${object} is not the only one for this host, and Istio uses whichever was created first`;
+      return `${object} is not the only one for this host, and ${routingMesh()} uses whichever was created first`;
     case "invalid":
       return `${object} is not valid`;
     case "redefined":
@@ -238,9 +245,9 @@ function gapText(gap: RouteGap): string {
   }
 }
 
-function titleOf({ virtualService, objects: [first] }: IstioRoute): string {
+function titleOf({ virtualService, objects: [first] }: ResolvedRoute): string {
   const object = virtualService ?? first;
-  return object === undefined ? "Istio" : `${object.kind} ${nameOf(object)}`;
+  return object === undefined ? routingMesh() : `${object.kind} ${nameOf(object)}`;
 }
 
 function nameOf({ metadata }: KubernetesObject): string {

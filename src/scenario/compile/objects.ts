@@ -110,6 +110,7 @@ function admissionOptions({
     ...DEFAULT_ADMISSION,
     ...(defaultTolerationSeconds && { defaultTolerationSeconds }),
     podTolerationRestriction: admissionPlugins.includes("PodTolerationRestriction"),
+    injectors: KNOWN_PRODUCTS.meshes.injectors,
     file,
   };
 }
@@ -192,7 +193,9 @@ export function compileObjects(
       addAssumption(context.place, ["workload", "manifests"], assumes, problems, KEY);
   }
   const nodes = read.filter((object) => object.kind === "Node");
-  const rest = withPodAdditions(read, given).filter((object) => object.kind !== "Node");
+  const rest = withPodAdditions(read, given, KNOWN_PRODUCTS.meshes.injectors).filter(
+    (object) => object.kind !== "Node",
+  );
   const extended = workloadsWithAdditions(rest);
   if (extended.length > 0) {
     const text = `new pods of ${listText(extended)} get what admission added to the pods of the snapshot`;
@@ -431,7 +434,7 @@ function classesFrom(
   const read = readManifests(readManifestYaml(text, pathBeside(file, path), problems), problems, {
     products: KNOWN_PRODUCTS,
   });
-  const injected = withMeshProxies([...admissionObjects, ...read], {
+  const injected = withMeshProxies([...admissionObjects, ...read], KNOWN_PRODUCTS.meshes, {
     nativeSidecars: context.nativeSidecars,
   });
   const templates = admitObjects(injected, admissionOptions(context), problems).flatMap((object) =>

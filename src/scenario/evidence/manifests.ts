@@ -5,6 +5,7 @@ import { compileLabelSelector } from "../../kube/api/selectors.ts";
 import { groupOf } from "../../kube/read/api-groups.ts";
 import type { Field } from "../../kube/read/field.ts";
 import { readLabelSelector } from "../../kube/read/kinds/metadata.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 
 const KINDS = {
   BFDProfile: "metallb.io",
@@ -23,7 +24,7 @@ const KINDS = {
   PersistentVolume: "",
   SecretProviderClass: "secrets-store.csi.x-k8s.io",
   StorageClass: "storage.k8s.io",
-  VirtualService: "networking.istio.io",
+  VirtualService: KNOWN_PRODUCTS.meshes.routing?.group,
 } as const;
 
 /** Like a PodConfiguration, it may hold credentials, so only names and numbers may be copied from it. */

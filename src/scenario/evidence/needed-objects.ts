@@ -9,6 +9,7 @@
  */
 
 import type { Field } from "../../kube/read/field.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { nameIn, type RawManifest, textIn } from "./manifests.ts";
 
 export interface NeededObject {
@@ -20,12 +21,12 @@ export interface NeededObject {
   readonly key?: string;
 }
 
-/** Kubernetes, Istio and OpenShift create these in every namespace. */
+/** Kubernetes, OpenShift and the meshes create these in every namespace. */
 const AUTOMATIC: ReadonlySet<string> = new Set([
   "ServiceAccount default",
   "ConfigMap kube-root-ca.crt",
-  "ConfigMap istio-ca-root-cert",
   "ConfigMap openshift-service-ca.crt",
+  ...KNOWN_PRODUCTS.meshes.all.flatMap(({ namespaceObjects = [] }) => namespaceObjects),
 ]);
 
 /** The names of the Secrets that a controller creates for a resource, by its kind. They follow each project's API reference. */

@@ -123,7 +123,7 @@ export function clusterFacts(
     return { ...facts, zones: [...new Set(byRegion.map(({ zone }) => zone))] };
   }
   if (nodeGroups.length > 0) return { ...facts, nodeGroups, zones: zonesOfGroups(nodeGroups) };
-  const layout = estimate(topLevelObjects(withMeshProxies(objects)));
+  const layout = estimate(topLevelObjects(withMeshProxies(objects, KNOWN_PRODUCTS.meshes)));
   return { ...facts, knowsNodes: false, layout, zones: layout.zones };
 }
 

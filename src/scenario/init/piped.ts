@@ -54,7 +54,7 @@ function reducedObjects(object: Field): Mapping[] {
   if (hasLonghornSettings(value))
     return [{ ...stubOf(value, KNOWN_PRODUCTS), ...reducedLonghornSettings(value) }];
   if (
-    isModelled(kind, object.at("apiVersion")) ||
+    isModelled(kind, object.at("apiVersion"), KNOWN_PRODUCTS) ||
     batchKindOf(object, kind) ||
     isReadByOperator(value, KNOWN_PRODUCTS)
   )

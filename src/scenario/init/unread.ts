@@ -6,6 +6,7 @@ import { ANNOTATION_POD_ADDITIONS } from "../../kube/api/well-known.ts";
 import type { Snapshot } from "../../kube/read/snapshot.ts";
 import { withPodAdditions } from "../../kube/rules/snapshot/pod-additions.ts";
 import { isWorkload } from "../../kube/rules/workload-kinds.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { isSnapshot } from "./facts.ts";
 
 /** A reduced copy lacks these objects, so its scenario names them in `spec.assumptions`, under this field. */
@@ -23,7 +24,10 @@ export function unreadAssumptions(
   const missing = omissions.filter(
     ({ type, kind = "" }) => types.includes(type) || JOB_SOURCES.includes(kind),
   );
-  const unseen = resized.length === 0 ? [] : workloadsWithoutAdditions(withPodAdditions(objects, objects));
+  const unseen =
+    resized.length === 0
+      ? []
+      : workloadsWithoutAdditions(withPodAdditions(objects, objects, KNOWN_PRODUCTS.meshes.injectors));
   const names = unseen.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
   return [
     ...phraseFor(

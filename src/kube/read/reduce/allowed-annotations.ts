@@ -1,7 +1,5 @@
 /** The annotations that the simulation reads, and the part of each value that it needs. */
 import { isMapping } from "../../../base/units/plain-data.ts";
-import { ISTIO_PROXY_CONFIG } from "../../api/meshes.ts";
-import { istioProxyConfig } from "../proxy-config.ts";
 
 /** Stands for text of which the simulation needs only to know that it is there. */
 export const PLACEHOLDER = "removed";
@@ -45,13 +43,8 @@ const ANNOTATIONS: readonly AnnotationRule[] = [
       `${ALB}(target-type|healthcheck-(interval|timeout)-seconds|(un)?healthy-threshold-count)`,
       "service.beta.kubernetes.io/azure-load-balancer-health-probe-(interval|num-of-probe)",
       "appgw.ingress.kubernetes.io/health-probe-(interval|timeout|unhealthy-threshold)",
-      "sidecar.istio.io/(proxy(CPU|Memory)(Limit)?|nativeSidecar)|linkerd.io/inject",
-      "config(.alpha|.beta)?.linkerd.io/proxy-((cpu|memory)-(request|limit)|enable-native-sidecar|await)",
-      "dapr.io/(enabled|sidecar-(cpu|memory)-(request|limit))",
-      "config.alpha.linkerd.io/proxy-wait-before-exit-seconds|balancer.linkerd.io/failure-accrual*",
     ],
   },
-  { keys: [ISTIO_PROXY_CONFIG], reduce: (text) => JSON.stringify(istioProxyConfig(text)) },
   { keys: [`${NGINX}rewrite-target`], reduce: (text) => text.replace(/^(?!\/).+|(?<=\?).+/s, PLACEHOLDER) },
   { keys: [`(${NLB}|${ALB})(target-group-)?attributes`], reduce: crossZoneAttribute },
   { keys: [`${NLB}subnets`], reduce: (text) => text.replace(/[^,]+/g, "subnet") },
@@ -62,7 +55,6 @@ const ANNOTATIONS: readonly AnnotationRule[] = [
       // These identify the cloud provider, or ask a webhook for a sidecar.
       `${NLB}*|cloud.google.com/*|networking.gke.io/*|service.beta.kubernetes.io/azure-*|*inject*`,
       // These cause a warning.
-      "istio.io/(rev|dataplane-mode)|(retry|timeout).linkerd.io/*",
       `${NGINX}(auth-url|default-backend|limit-(connections|rpm|rps)|mirror-target|server-alias|upstream-hash-by)`,
       `${NGINX}(permanent|temporal)-redirect|${ALB}conditions.*`,
     ],

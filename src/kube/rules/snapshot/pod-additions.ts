@@ -7,7 +7,7 @@
  */
 import { isDeepEqual } from "../../../base/units/plain-data.ts";
 import type { Container, ResourceRequirements } from "../../api/containers.ts";
-import { isProxyContainer } from "../../api/meshes.ts";
+import type { Injectors } from "../../api/meshes.ts";
 import type { ResourceList } from "../../api/metadata.ts";
 import type { KubernetesObject } from "../../api/objects.ts";
 import { countedSpec, isSidecar, isTerminal, type PodSpec } from "../../api/pods.ts";
@@ -29,8 +29,11 @@ type Additions = Pick<
 export function withPodAdditions(
   objects: readonly KubernetesObject[],
   snapshot: readonly KubernetesObject[],
+  injectors: Injectors,
 ): readonly KubernetesObject[] {
-  const additions = objects.some(isWorkload) ? additionsByWorkload(snapshot) : new Map<string, never>();
+  const additions = objects.some(isWorkload)
+    ? additionsByWorkload(snapshot, injectors)
+    : new Map<string, never>();
   if (additions.size === 0) return objects;
   const controllerAbove = topControllers(objects);
   return objects.map((object) => {
@@ -53,7 +56,10 @@ export function workloadsWithAdditions(objects: readonly KubernetesObject[]): st
 }
 
 /** The keys are those of the topmost controllers. */
-function additionsByWorkload(snapshot: readonly KubernetesObject[]): Map<string, Additions[]> {
+function additionsByWorkload(
+  snapshot: readonly KubernetesObject[],
+  injectors: Injectors,
+): Map<string, Additions[]> {
   const pods = snapshot.filter((object) => object.kind === "Pod");
   if (pods.length === 0) return new Map();
   const { added, adopt } = missingControllers(snapshot);
@@ -69,7 +75,7 @@ function additionsByWorkload(snapshot: readonly KubernetesObject[]): Map<string,
     const owner = owners.get(controllerKeyOf(adopt(pod).metadata) ?? "");
     if (owner === undefined) return [];
     const top = controllerAbove(owner) ?? owner;
-    const all = additionsOf(countedSpec(pod), owner.template.spec);
+    const all = additionsOf(countedSpec(pod), owner.template.spec, injectors);
     const isTemplateKnown = !isEdited(top) || (owner !== top && !rebuilt.has(keyOf(owner)));
     const additions = isTemplateKnown ? all : onlyInjected(all, owner.template.spec);
     return { key: keyOf(top), additions, isLive: !isTerminal(pod.status) };
@@ -82,7 +88,7 @@ function additionsByWorkload(snapshot: readonly KubernetesObject[]): Map<string,
   );
 }
 
-function additionsOf(pod: PodSpec, template: PodSpec): Additions {
+function additionsOf(pod: PodSpec, template: PodSpec, injectors: Injectors): Additions {
   const changed = (list: "containers" | "initContainers"): Container[] =>
     pod[list].flatMap(({ name, image, resources, ports, restartPolicy, preStop }) => {
       const own = template[list].find((container) => container.name === name);
@@ -96,7 +102,7 @@ function additionsOf(pod: PodSpec, template: PodSpec): Additions {
         ports: hostPorts,
         ...(restartPolicy && { restartPolicy }),
         // A mesh-wide setting can delay the proxy's exit with a hook.
-        ...(preStop && isProxyContainer(name) && { preStop }),
+        ...(preStop && injectors.has(name) && { preStop }),
       };
     });
   const resources = pod.resources && raisedIn(pod.resources, template.resources ?? NO_RESOURCES);

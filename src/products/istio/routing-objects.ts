@@ -2,18 +2,18 @@
  * Reads VirtualServices and DestinationRules (networking.istio.io). The defaults of outlier detection are Envoy's, except
  * that Istio switches the panic threshold off (applyOutlierDetection in pilot/pkg/networking/core/cluster_traffic_policy.go).
  */
-import { DURATION_EXPECTED, type Micros, parseCompactDuration, SECOND } from "../../../base/units/time.ts";
+import { DURATION_EXPECTED, type Micros, parseCompactDuration, SECOND } from "../../base/units/time.ts";
 import type {
   DestinationRule,
   MeshObject,
   MeshRule,
   TrafficPolicy,
   VirtualService,
-} from "../../api/meshes.ts";
-import type { Field } from "../field.ts";
-import { omissionAt } from "../omissions.ts";
-import { unsimulatedInPolicies, unsimulatedInRule } from "../unmodelled-meshes.ts";
-import { readMetadata } from "./metadata.ts";
+} from "../../kube/api/meshes.ts";
+import type { Field } from "../../kube/read/field.ts";
+import { readMetadata } from "../../kube/read/kinds/metadata.ts";
+import { omissionAt } from "../../kube/read/omissions.ts";
+import { unsimulatedInPolicies, unsimulatedInRule } from "./unsimulated-fields.ts";
 
 const OUTLIER_DEFAULTS = { errors: 5, baseEjectionUs: 30 * SECOND, maxEjectionPercent: 10 } as const;
 const PERCENT = { min: 0, max: 100 } as const;

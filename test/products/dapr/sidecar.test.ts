@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
-import { parseQuantity } from "../../src/base/units/quantity.ts";
-import { generatedDocument } from "../../src/kube/read/yaml-document.ts";
-import { isWorkload } from "../../src/kube/rules/workload-kinds.ts";
-import { reducedManifests } from "../../src/scenario/init/piped.ts";
-import { app, company } from "../outages/company.ts";
-import { object, withPodAnnotations } from "../scenario/evidence/objects.ts";
+import { parseQuantity } from "../../../src/base/units/quantity.ts";
+import { generatedDocument } from "../../../src/kube/read/yaml-document.ts";
+import { isWorkload } from "../../../src/kube/rules/workload-kinds.ts";
+import { reducedManifests } from "../../../src/scenario/init/piped.ts";
+import { app, company } from "../../outages/company.ts";
+import { object, withPodAnnotations } from "../../scenario/evidence/objects.ts";
 
 const ENABLED = { "dapr.io/enabled": "true" };
 const web = (annotations: object, pod = {}) => withPodAnnotations(app("web", 1, { pod }), annotations);

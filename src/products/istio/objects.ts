@@ -1,0 +1,33 @@
+import type { ProductObjects } from "../../kube/read/products.ts";
+import { switchOrPlaceholder } from "../../kube/read/reduce/allowed-annotations.ts";
+import { AMBIENT_MODE, ISTIO } from "./proxy.ts";
+import { PROXY_CONFIG, proxyConfig } from "./proxy-config.ts";
+import { readDestinationRule, readVirtualService } from "./routing-objects.ts";
+import { routingNotes } from "./unsimulated-fields.ts";
+
+const NETWORKING = "networking.istio.io";
+
+export const OBJECTS: ProductObjects = {
+  mesh: {
+    rank: 10,
+    domain: "istio.io",
+    proxy: ISTIO,
+    unsimulated: AMBIENT_MODE,
+    routing: {
+      group: NETWORKING,
+      readers: { VirtualService: readVirtualService, DestinationRule: readDestinationRule },
+    },
+    routingNotes,
+    namespaceObjects: ["ConfigMap istio-ca-root-cert"],
+  },
+  kinds: [
+    { group: NETWORKING, kinds: ["Gateway"], isHarmless: true },
+    { group: "security.istio.io", kinds: ["PeerAuthentication"], isHarmless: true },
+    { group: "telemetry.istio.io", isHarmless: true },
+  ],
+  annotations: [
+    { keys: ["sidecar.istio.io/(proxy(CPU|Memory)(Limit)?|nativeSidecar)"] },
+    { keys: [PROXY_CONFIG], reduce: (text) => JSON.stringify(proxyConfig(text)) },
+    { keys: ["istio.io/(rev|dataplane-mode)"], reduce: switchOrPlaceholder },
+  ],
+};
