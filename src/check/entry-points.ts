@@ -3,13 +3,12 @@ import { cloudControllerOf } from "../kube/api/cloud-providers.ts";
 import type { KubernetesObject } from "../kube/api/objects.ts";
 import { generatedDocument, type YamlDocument } from "../kube/read/yaml-document.ts";
 import { asksForCloud, exposures } from "../kube/rules/exposure.ts";
+import { isProxyClass } from "../scenario/evidence/ingress-controllers.ts";
 import type { Contribution, Guess, Part } from "../scenario/init/part.ts";
 import { entryPointsPart, otherLoadBalancers } from "../scenario/init/parts/entry-points.ts";
 import type { EntryPointInput } from "../scenario/schema/entry-points.ts";
 import type { ScenarioFields } from "../scenario/schema/scenario.ts";
 
-/** Matches the usual names of the classes and controllers of proxies that run in the cluster. */
-const PROXY = /nginx|traefik|kong|haproxy|contour|istio|envoy|cilium|apisix|(?:^|\/)eg$/;
 const OBJECT_NAME = /^[a-z\d](?:[a-z\d.-]*[a-z\d])?$/;
 
 /** The ingress controller is left out, so that a Service fails only for reasons of its own. */
@@ -39,7 +38,7 @@ export function proxyClassDocuments(
   own: ScenarioFields,
 ): YamlDocument[] {
   const missing = otherClasses(objects).filter(
-    ({ name, controller }) => controller === undefined && PROXY.test(name) && OBJECT_NAME.test(name),
+    ({ name, controller }) => controller === undefined && isProxyClass(name) && OBJECT_NAME.test(name),
   );
   if (missing.length === 0) return [];
   if (own.network?.entryPoints === undefined && ![...exposures(objects).values()].some(asksForCloud))
@@ -74,7 +73,7 @@ function otherClasses(objects: readonly KubernetesObject[]): OtherClass[] {
 }
 
 function guessAbout({ kind, name, controller }: OtherClass): Guess[] {
-  if (PROXY.test(controller ?? name)) return [];
+  if (isProxyClass(controller ?? name)) return [];
   const text =
     controller === undefined
       ? `${kind} ${name} is not in the input, so its controller is unknown (add the class if it is a cloud provider's)`

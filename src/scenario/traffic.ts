@@ -3,6 +3,7 @@
  * and path that Ingress and HTTPRoute rules route to Services.
  */
 
+import { present } from "../base/assert.ts";
 import { parseNamespacedName, withNamespace } from "../base/metrics/subject.ts";
 import type { WarningKind } from "../base/warnings.ts";
 import { canaryOf } from "../cluster/traffic/rules/canaries.ts";
@@ -207,13 +208,14 @@ function backendsOfHost(input: ServiceUsers["input"], routing: Routing, report: 
   }
   const canary = canaryOf(routing.routes, match, request);
   if (canary === undefined || canary.fraction === 0) return backendsOfRule(match, 1, routing, report);
+  const { controllerTitle } = present(canary.route.canary, "the route of a canary is marked as one");
   if (!canary.rule.backends.some(({ service }) => hasPods(routing.services.get(service), routing.objects))) {
-    const message = `the canary ${nameOf(canary.route)} is left out, because ingress-nginx sends nothing to a canary that has no pods`;
+    const message = `the canary ${nameOf(canary.route)} is left out, because ${controllerTitle} sends nothing to a canary that has no pods`;
     report("host", { message, warning: "ignoredByCluster" });
     return backendsOfRule(match, 1, routing, report);
   }
   routing.assume(
-    `the canary ${nameOf(canary.route)} keeps its requests if it loses its pods, although ingress-nginx would skip it`,
+    `the canary ${nameOf(canary.route)} keeps its requests if it loses its pods, although ${controllerTitle} would skip it`,
   );
   return [
     ...(canary.fraction < 1 ? backendsOfRule(match, 1 - canary.fraction, routing, report) : []),

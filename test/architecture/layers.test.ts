@@ -84,6 +84,7 @@ const PRODUCT_LISTS: Readonly<Record<string, string>> = {
   "products/lists/description.ts": "base",
   "products/known-products.ts": "kube/read",
   "products/lists/profiles.ts": "scenario",
+  "products/lists/balancer.ts": "scenario",
   "products/lists/signs.ts": "scenario",
   "products/lists/mesh.ts": "scenario",
   "products/lists/copies.ts": "scenario",

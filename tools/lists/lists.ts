@@ -18,6 +18,7 @@ export const FACETS = [
   "description",
   "objects",
   "profiles",
+  "balancer",
   "signs",
   "mesh",
   "copies",

@@ -21,6 +21,7 @@ import { isWorkload, podSpecOf, subjectOf } from "../../kube/rules/workload-kind
 import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { imageName } from "../../scenario/applications/data-stores.ts";
 import { anySign, MONITORING_NAME } from "../../scenario/applications/signs.ts";
+import { PROXY_PROGRAMS } from "../../scenario/balancers/registry.ts";
 import type { CheckedCluster } from "../cluster.ts";
 import type { Grouping } from "../groups.ts";
 import { type Use, usesByService } from "./users.ts";
@@ -36,7 +37,9 @@ const DASHBOARD = new RegExp(
 const DASHBOARD_IMAGE = /(?:^|\/)(?:kubernetesui|gethomepage)\//;
 const CONTROLLER_NAME = /(?:^|-)(?:operator|controller|controller-manager)$/;
 /** Requests pass through these, whatever they are called. */
-const PROXY_NAME = /ingress|gateway|proxy|nginx|traefik|kong|envoy/;
+const PROXY_NAME = new RegExp(
+  ["ingress", "gateway", "proxy", ...PROXY_PROGRAMS.flatMap(({ nameWord }) => nameWord ?? [])].join("|"),
+);
 /** The values of `app.kubernetes.io/part-of` for controllers that consist of several workloads. */
 const CONTROLLER_SYSTEMS = ["argocd", "flux"];
 /** The values of `app.kubernetes.io/name` for the stores of metrics, logs and traces, and for their caches and gateways. */

@@ -39,6 +39,8 @@ export interface ReferenceGrant {
 
 /** The annotations that make an Ingress a canary in ingress-nginx. Those that are not set are empty strings. */
 export interface Canary {
+  /** The controller whose annotations make it a canary, as messages name it. */
+  readonly controllerTitle: string;
   /** The fraction of the requests that it gets if no header or cookie decides. */
   readonly fraction: number;
   readonly header: string;

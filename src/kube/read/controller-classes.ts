@@ -1,9 +1,10 @@
 /** Gives each Ingress and Gateway the controller of its class, which may be in a later file. */
 import type { ControllerClass } from "../api/load-balancers.ts";
+import type { IngressDialect } from "./ingress-dialect.ts";
 import { readIngress } from "./kinds/routes.ts";
 import type { ReadObject } from "./operators/custom-resources.ts";
 
-export function resolveClasses(all: readonly ReadObject[]): void {
+export function resolveClasses(all: readonly ReadObject[], dialects: readonly IngressDialect[]): void {
   const classes = all.flatMap(({ object }) =>
     object.kind === "IngressClass" || object.kind === "GatewayClass" ? [object] : [],
   );
@@ -17,9 +18,11 @@ export function resolveClasses(all: readonly ReadObject[]): void {
       const controller = named("GatewayClass", object.className)?.controller;
       if (controller !== undefined) read.object = { ...object, controller };
     } else if (object.kind === "Ingress") {
-      const own = object.className === undefined ? byDefault : named("IngressClass", object.className);
+      const ingressClass =
+        object.className === undefined ? byDefault : named("IngressClass", object.className);
       // The controller decides what the paths mean. The first reading has already reported the problems.
-      if (own !== undefined) read.object = field.collectProblems((again) => readIngress(again, own)).value;
+      if (ingressClass !== undefined)
+        read.object = field.collectProblems((again) => readIngress(again, dialects, ingressClass)).value;
     }
   }
 }

@@ -66,7 +66,10 @@ const OTHER_KINDS: Readonly<
   NodeClaim: { group: "karpenter.sh", read: readNodeClaim },
   Node: { group: "", read: readNode },
   Namespace: { group: "", read: readNamespace },
-  Ingress: { group: "networking.k8s.io", read: (object) => readIngress(object) },
+  Ingress: {
+    group: "networking.k8s.io",
+    read: (object, { products }) => readIngress(object, products.ingressDialects),
+  },
   IngressClass: { group: "networking.k8s.io", read: readControllerClass("IngressClass") },
   GatewayClass: { group: "gateway.networking.k8s.io", read: readControllerClass("GatewayClass") },
   TargetGroupBinding: {

@@ -105,7 +105,7 @@ class ManifestReader {
       const target = this.#seen.get(keyOf(kind, object.metadata.namespace, name));
       if (target !== undefined) target.object = clampReplicas(target.object, object.spec);
     }
-    resolveClasses(all);
+    resolveClasses(all, this.#options.products.ingressDialects);
     const longhorn = longhornSettingsIn(this.#longhornManifests);
     for (const one of all)
       if (one.object.kind === "StorageClass" && one.object.longhorn)

@@ -8,11 +8,13 @@
 
 import type { Field } from "./field.ts";
 import { isHarmless } from "./harmless-kinds.ts";
+import type { IngressDialect } from "./ingress-dialect.ts";
 import { KnownMeshes, type ProductMesh } from "./meshes.ts";
 import type { Mapping } from "./operators/manifest.ts";
 import { type Operator, operatorId } from "./operators/operator.ts";
 import { type AnnotationRule, annotationReducer } from "./reduce/allowed-annotations.ts";
 import { type OperatorFields, operatorFields } from "./reduce/allowed-fields.ts";
+import type { GlobalServices } from "./unmodelled-multi-cluster.ts";
 
 export interface ProductObjects {
   readonly operators?: readonly Operator[];
@@ -26,6 +28,17 @@ export interface ProductObjects {
   readonly reducer?: ObjectReducer;
   /** They match the lines of its configuration that have several words, but no credential. A patch may show these. */
   readonly plainSettings?: readonly RegExp[];
+  /**
+   * A reduced copy drops the variables and arguments of all containers. For a container that runs the product, this returns
+   * the `env` or `args` with the settings that are read. `words` are the container's command and arguments.
+   */
+  reducedContainer?(image: string, words: readonly string[], container: Mapping): Mapping | undefined;
+  /** Set for an ingress controller whose annotations change what an Ingress means. */
+  readonly ingressDialect?: IngressDialect;
+  /** Set if an annotation makes a Service span clusters. That is not simulated, so it gets a warning. */
+  readonly globalServices?: GlobalServices;
+  /** An API group whose objects suggest that the cluster has no cloud provider. */
+  readonly bareMetalGroup?: string;
 }
 
 /** Says what a reduced copy keeps of the objects that configure a product. They can be of any kind, such as a ConfigMap. */
@@ -51,6 +64,8 @@ export interface CustomKinds {
   readonly isHarmless?: true;
   /** Set if they hold nothing but settings of a store, which the rows of its profile read. */
   readonly holdsSettings?: true;
+  /** Set if the scenario takes facts from them, so their manifests are kept (scenario/evidence/manifests.ts). */
+  readonly isEvidence?: true;
   /** For the warning: what happens because the object is not simulated. It returns undefined if that changes nothing. */
   effectOf?(object: Field): string | undefined;
   /** The paths below `spec` that a reduced copy keeps (reduce/kept-paths.ts). */
@@ -65,6 +80,10 @@ export class KnownProducts {
   /** Returns the part of an annotation's value that the simulation needs, or undefined if it is not read. */
   readonly reducedAnnotation: (key: string, text: string) => string | undefined;
   readonly reducers: readonly ObjectReducer[];
+  readonly containerReducers: readonly NonNullable<ProductObjects["reducedContainer"]>[];
+  readonly ingressDialects: readonly IngressDialect[];
+  readonly globalServices: readonly GlobalServices[];
+  readonly bareMetalGroups: readonly string[];
   readonly #kindsByGroup: ReadonlyMap<string, readonly CustomKinds[]>;
   readonly #plainSettings: readonly RegExp[];
 
@@ -75,6 +94,10 @@ export class KnownProducts {
     this.reducedAnnotation = annotationReducer(products.flatMap(({ annotations = [] }) => annotations));
     this.reducers = products.flatMap(({ reducer }) => reducer ?? []);
     this.#plainSettings = products.flatMap(({ plainSettings = [] }) => plainSettings);
+    this.containerReducers = products.flatMap(({ reducedContainer }) => reducedContainer ?? []);
+    this.ingressDialects = products.flatMap(({ ingressDialect }) => ingressDialect ?? []);
+    this.globalServices = products.flatMap(({ globalServices }) => globalServices ?? []);
+    this.bareMetalGroups = products.flatMap(({ bareMetalGroup }) => bareMetalGroup ?? []);
     this.#kindsByGroup = Map.groupBy(
       products.flatMap(({ kinds = [] }) => kinds),
       ({ group }) => group,

@@ -30,7 +30,6 @@ import { PodConfiguration } from "./pod-configuration.ts";
 import type { Problems } from "./problems.ts";
 import type { KnownProducts } from "./products.ts";
 import type { ReadOptions } from "./read-options.ts";
-import { reducedMetalLbObject } from "./reduce/address-announcers.ts";
 import {
   isReadByOperator,
   REDUCED_NOTICE,
@@ -116,8 +115,6 @@ export function readWithRaw(
       }
       const ofProduct = reducedByProduct(mappingAt(object.value), products, { onlyVerbatim: true });
       if (ofProduct !== undefined) leftOut.push(ofProduct);
-      const ofMetalLb = reducedMetalLbObject(mappingAt(object.value));
-      if (ofMetalLb !== undefined) leftOut.push(ofMetalLb);
       return options.claims?.(object, kind) === true;
     },
     onObject: (object, field) => {

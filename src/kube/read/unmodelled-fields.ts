@@ -11,22 +11,11 @@ import type { Field } from "./field.ts";
 import type { IgnoredObjects } from "./ignored-objects.ts";
 import { checkProxyAnnotations } from "./injected-container.ts";
 import type { KnownProducts } from "./products.ts";
+import { ANY_POD, isSet, type UnmodelledField, USE_TIMEOUT } from "./unmodelled-field.ts";
 import { otherMeshNotes } from "./unmodelled-meshes.ts";
 import { multiClusterNotes } from "./unmodelled-multi-cluster.ts";
 
-interface UnmodelledField {
-  readonly path: readonly string[];
-  /**
-   * Whether this value of the field needs a warning. It returns false if the simulation already behaves as
-   * the value asks.
-   */
-  readonly matters: (value: unknown) => boolean;
-  /** Describes what happens instead. It follows the field's name in the warning. */
-  readonly effect: string;
-}
-
 const isNonEmptyList = (value: unknown): boolean => Array.isArray(value) && value.length > 0;
-const isSet = (value: unknown): boolean => value !== undefined && value !== null && value !== "";
 
 /** The pod fields that are not simulated. Their paths are relative to the pod spec. */
 const POD_FIELDS: readonly UnmodelledField[] = [
@@ -74,63 +63,6 @@ const WEBHOOK_FIELDS: readonly UnmodelledField[] = [
     matters: isNonEmptyList,
     effect: "the webhook is called as if they were all true for new pods, and false for other writes",
   },
-];
-
-const NGINX = "nginx.ingress.kubernetes.io/";
-/** ingress-nginx reads flags with Go's strconv.ParseBool. */
-const isTrue = (value: unknown): boolean => /^(?:1|t|T|true|True|TRUE)$/.test(String(value));
-const NOT_LIMITED = "no request is rejected for its rate";
-const USE_TIMEOUT = "only the `timeout` in workload.traffic ends a slow request";
-const ANY_POD = "each request and retry can go to any pod";
-
-/** The annotations of an Ingress that decide whether requests succeed. */
-const INGRESS_ANNOTATIONS: readonly UnmodelledField[] = [
-  { path: [`${NGINX}affinity`], matters: (type) => type === "cookie", effect: ANY_POD },
-  { path: [`${NGINX}auth-url`], matters: isSet, effect: "requests succeed even if that server is down" },
-  {
-    path: [`${NGINX}default-backend`],
-    matters: isSet,
-    effect: "requests fail if their Service has no endpoints",
-  },
-  { path: [`${NGINX}limit-connections`], matters: isSet, effect: NOT_LIMITED },
-  { path: [`${NGINX}limit-rpm`], matters: isSet, effect: NOT_LIMITED },
-  { path: [`${NGINX}limit-rps`], matters: isSet, effect: NOT_LIMITED },
-  {
-    path: [`${NGINX}load-balance`],
-    matters: (algorithm) => algorithm === "ewma",
-    effect: "slow pods get as many requests as the others",
-  },
-  { path: [`${NGINX}mirror-target`], matters: isSet, effect: "the copies cause no load" },
-  { path: [`${NGINX}permanent-redirect`], matters: isSet, effect: "requests go to the backends" },
-  { path: [`${NGINX}temporal-redirect`], matters: isSet, effect: "requests go to the backends" },
-  {
-    path: [`${NGINX}proxy-next-upstream-timeout`],
-    matters: (seconds) => Number(seconds) > 0,
-    effect: "only the number of tries limits the retries",
-  },
-  // Most Ingresses set this to allow more than the default of 60 s, which is how the simulation behaves.
-  {
-    path: [`${NGINX}proxy-read-timeout`],
-    matters: (seconds) => isSet(seconds) && Number(seconds) < 60,
-    effect: USE_TIMEOUT,
-  },
-  {
-    path: [`${NGINX}server-alias`],
-    matters: isSet,
-    effect: "only the hosts in the rules match",
-  },
-  {
-    path: [`${NGINX}service-upstream`],
-    matters: isTrue,
-    effect: "the ingress controller chooses the pods itself, instead of kube-proxy",
-  },
-  {
-    path: [`${NGINX}ssl-passthrough`],
-    matters: isTrue,
-    effect:
-      "the ingress controller matches paths and chooses the pods, instead of passing connections to the Service",
-  },
-  { path: [`${NGINX}upstream-hash-by`], matters: isSet, effect: ANY_POD },
 ];
 
 const HTTP_ROUTE_RULE_FIELDS: readonly UnmodelledField[] = [
@@ -226,7 +158,10 @@ export function noteUnmodelledFields(
     ? otherMeshNotes(template, meshes, ignored.withoutCalls)
     : meshes.all.flatMap((mesh) => mesh.routingNotes?.(kind, field) ?? []))
     ignored.note(at, message);
-  for (const [at, message] of [field, template].flatMap(multiClusterNotes)) ignored.mention(at, message);
+  for (const [at, message] of [field, template].flatMap((object) =>
+    multiClusterNotes(object, products.globalServices),
+  ))
+    ignored.mention(at, message);
   for (const container of itemsOf(pod.at("containers"))) {
     // The postStart hook of a mesh's proxy holds back the application, which the model of the mesh covers.
     if (!meshes.injectors.has(String(container.at("name").value))) note(container, CONTAINER_FIELDS);
@@ -235,7 +170,7 @@ export function noteUnmodelledFields(
   if (kind === "HTTPRoute") for (const rule of itemsOf(spec.at("rules"))) note(rule, HTTP_ROUTE_RULE_FIELDS);
   if (kind !== "Ingress") return;
   const annotations = field.in("metadata", "annotations");
-  note(annotations, INGRESS_ANNOTATIONS);
+  for (const dialect of products.ingressDialects) note(annotations, dialect.unmodelledAnnotations);
   // The text leaves out the backend's name, so that all Ingresses share one message.
   const text = `${ALB_CONDITIONS}* is not simulated: its rules match by their host and path alone`;
   for (const key of Object.keys(annotations.value ?? {}))

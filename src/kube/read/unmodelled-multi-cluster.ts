@@ -1,6 +1,6 @@
 /**
  * Recognises the tools that connect several clusters or back one up. None is simulated from its own objects, but a
- * scenario can describe what it does. Sources: each tool's API reference, and Cilium's "Global Services".
+ * scenario can describe what it does. Sources: each tool's API reference.
  */
 import type { Field } from "./field.ts";
 
@@ -9,6 +9,14 @@ interface Tool {
   readonly domain: RegExp;
   readonly name: string;
   readonly effect: string;
+}
+
+/** A product's way to share a Service between clusters. */
+export interface GlobalServices {
+  /** The name of the feature, for the warning. */
+  readonly title: string;
+  /** With the value `true`, any of these shares the Service. */
+  readonly annotations: readonly string[];
 }
 
 const STAYS = "requests stay in their cluster unless network.globalServices lists the Service";
@@ -31,9 +39,6 @@ const TOOLS: readonly Tool[] = [
   },
 ];
 
-/** The second is the older name. */
-const CILIUM_GLOBAL = ["service.cilium.io/global", "io.cilium/global-service"];
-
 /** Says what happens instead of a custom resource, if it belongs to such a tool. */
 export function multiClusterEffect(group: string): string | undefined {
   const tool = TOOLS.find(({ domain }) => domain.test(group));
@@ -41,12 +46,18 @@ export function multiClusterEffect(group: string): string | undefined {
 }
 
 /** Returns a warning for each tool that the annotations of an object or a pod template address. */
-export function multiClusterNotes(object: Field): (readonly [field: Field, message: string])[] {
+export function multiClusterNotes(
+  object: Field,
+  globalServices: readonly GlobalServices[],
+): (readonly [field: Field, message: string])[] {
   const annotations = object.in("metadata", "annotations");
   const keys = Object.keys(annotations.value ?? {});
-  const global = keys.find((key) => CILIUM_GLOBAL.includes(key) && annotations.at(key).value === "true");
   return [
-    { key: global, name: "Cilium ClusterMesh", effect: STAYS },
+    ...globalServices.map((feature) => ({
+      key: keys.find((key) => feature.annotations.includes(key) && annotations.at(key).value === "true"),
+      name: feature.title,
+      effect: STAYS,
+    })),
     ...TOOLS.map((tool) => ({ ...tool, key: keys.find((key) => tool.domain.test(key.split("/")[0] ?? "")) })),
   ].flatMap(({ key, name, effect }) =>
     key === undefined ? [] : [[annotations.at(key), `${name} is not simulated: ${effect}`] as const],

@@ -1,5 +1,6 @@
 // Generated from src/products/*/objects.ts by npm run docs.
 import { OBJECTS as argoRollouts } from "../argo-rollouts/objects.ts";
+import { OBJECTS as cilium } from "../cilium/objects.ts";
 import { OBJECTS as cloudnativepg } from "../cloudnativepg/objects.ts";
 import { OBJECTS as cockroachdb } from "../cockroachdb/objects.ts";
 import { OBJECTS as consul } from "../consul/objects.ts";
@@ -9,11 +10,14 @@ import { OBJECTS as istio } from "../istio/objects.ts";
 import { OBJECTS as jobset } from "../jobset/objects.ts";
 import { OBJECTS as kafka } from "../kafka/objects.ts";
 import { OBJECTS as keda } from "../keda/objects.ts";
+import { OBJECTS as kubeVip } from "../kube-vip/objects.ts";
 import { OBJECTS as kuma } from "../kuma/objects.ts";
 import { OBJECTS as leaderWorkerSet } from "../leader-worker-set/objects.ts";
 import { OBJECTS as linkerd } from "../linkerd/objects.ts";
+import { OBJECTS as metallb } from "../metallb/objects.ts";
 import { OBJECTS as minio } from "../minio/objects.ts";
 import { OBJECTS as mongodb } from "../mongodb/objects.ts";
+import { OBJECTS as nginx } from "../nginx/objects.ts";
 import { OBJECTS as patroni } from "../patroni/objects.ts";
 import { OBJECTS as prometheus } from "../prometheus/objects.ts";
 import { OBJECTS as rabbitmq } from "../rabbitmq/objects.ts";
@@ -22,6 +26,7 @@ import { OBJECTS as zookeeper } from "../zookeeper/objects.ts";
 
 export const OBJECTS_BY_PRODUCT = {
   "argo-rollouts": argoRollouts,
+  cilium,
   cloudnativepg,
   cockroachdb,
   consul,
@@ -31,11 +36,14 @@ export const OBJECTS_BY_PRODUCT = {
   jobset,
   kafka,
   keda,
+  "kube-vip": kubeVip,
   kuma,
   "leader-worker-set": leaderWorkerSet,
   linkerd,
+  metallb,
   minio,
   mongodb,
+  nginx,
   patroni,
   prometheus,
   rabbitmq,

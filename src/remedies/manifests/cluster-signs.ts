@@ -2,12 +2,13 @@
 
 import { isMapping, valueAt } from "../../base/units/plain-data.ts";
 import { groupOf } from "../../kube/read/api-groups.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import type { WrittenObjects } from "./edits.ts";
 
 /** The classes that k3s, Longhorn, MicroK8s and OpenEBS create for the nodes' own disks. */
 const LOCAL_STORAGE_CLASSES = ["local-path", "longhorn", "microk8s-hostpath", "openebs-hostpath"];
-/** The Helm controller of k3s and RKE2, and the load balancer for bare metal. */
-const API_GROUPS = ["helm.cattle.io", "metallb.io"];
+/** The Helm controller of k3s and RKE2, and the products for bare metal. */
+const API_GROUPS = ["helm.cattle.io", ...KNOWN_PRODUCTS.bareMetalGroups];
 
 /** Common API versions that were removed in 1.26 or earlier (https://kubernetes.io/docs/reference/using-api/deprecation-guide). */
 const REMOVED_VERSIONS = [

@@ -9,7 +9,6 @@
 
 import { valueAt } from "../../base/units/plain-data.ts";
 import type { Mapping } from "../../kube/read/operators/manifest.ts";
-import { reducedMetalLbObject } from "../../kube/read/reduce/address-announcers.ts";
 import { reducedByProduct, reducedManifest } from "../../kube/read/reduce/reduce.ts";
 import { COMMENT, type WrittenScalar, writtenScalars } from "../../kube/read/reduce/unread-text.ts";
 import type { YamlPath } from "../../kube/read/yaml-document.ts";
@@ -40,7 +39,7 @@ export function privateLines(file: string, edited: ReadonlySet<unknown>): Privat
   const { asContext, ifChanged } = privateComments(text);
   for (const scalar of writtenScalars(text, (object) => [
     reducedManifest(object, KNOWN_PRODUCTS),
-    reducedMetalLbObject(object) ?? reducedByProduct(object, KNOWN_PRODUCTS, { onlyVerbatim: true }),
+    reducedByProduct(object, KNOWN_PRODUCTS, { onlyVerbatim: true }),
   ])) {
     if (scalar.isRead || holdsNoValue(scalar)) continue;
     const { path, value, start, end } = scalar;
@@ -89,10 +88,7 @@ export function shownValue(manifest: Mapping, path: YamlPath): unknown {
   const value = valueAt(manifest, path);
   if (typeof value === "string" ? hasOnlySettings(value) : typeof value !== "object") return value;
   const ofProduct = reducedByProduct(manifest, KNOWN_PRODUCTS, { onlyVerbatim: true });
-  return (
-    valueAt(reducedMetalLbObject(manifest) ?? ofProduct ?? reducedManifest(manifest, KNOWN_PRODUCTS), path) ??
-    "***"
-  );
+  return valueAt(ofProduct ?? reducedManifest(manifest, KNOWN_PRODUCTS), path) ?? "***";
 }
 
 function hasOnlySettings(text: string): boolean {

@@ -23,10 +23,10 @@ import { type Calibration, calibrationOf, explicitEntries, hasBusy } from "../bu
 import { checkBusy } from "../busy/contradictions.ts";
 import { declaredMetricsOf } from "../declared-metrics.ts";
 import { SCENARIO_DEFAULTS } from "../defaults.ts";
+import { isEntryPointObject } from "../evidence/entry-point-timers.ts";
 import { Facts } from "../evidence/facts.ts";
 import { isKubeadmConfig } from "../evidence/kubeadm.ts";
-import { leavesAddressesOpen } from "../evidence/service-addresses.ts";
-import { isEntryPointObject, isMetalLbObject } from "../evidence/timers.ts";
+import { isAddressObject, leavesAddressesOpen } from "../evidence/service-addresses.ts";
 import type { Objective } from "../objectives.ts";
 import { durationUs } from "../scalars.ts";
 import { parseScenario, type ScenarioFile } from "../scenario.ts";
@@ -234,7 +234,7 @@ function compileOnce(
     describes: (object, kind) =>
       isKubeadmConfig(object, kind) ||
       isEntryPointObject(object, kind, entryPoints) ||
-      (facts !== undefined && leavesAddressesOpen(entryPoints) && isMetalLbObject(object, kind)),
+      (facts !== undefined && leavesAddressesOpen(entryPoints) && isAddressObject(object, kind)),
   };
   const input = { parsed, clusterScheduler, overrides, policyOf };
   const sized = withMachineTypes(spec, context);

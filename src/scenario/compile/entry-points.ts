@@ -11,6 +11,7 @@ import type { Problems } from "../../kube/read/problems.ts";
 import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.ts";
 import type { Topology } from "../../topology/topology.ts";
 import { addAssumption } from "../assumptions.ts";
+import { referenceTitle } from "../balancers/registry.ts";
 import { cloudSettings } from "../cloud-load-balancer.ts";
 import { ENTRY_POINT_DEFAULTS } from "../defaults.ts";
 import { keysGiven } from "../fields.ts";
@@ -20,7 +21,7 @@ import { addProblem, addUnknown, type Place, placeBelow } from "../shape.ts";
 import { bypassing } from "../traffic.ts";
 import { dnsRules } from "./dns-entry-point.ts";
 import { checkAcrossClusters } from "./entry-point-clusters.ts";
-import { annotatedRetries, controllerDefaults, ingressRetries } from "./ingress-annotations.ts";
+import { annotatedRetries, retriesOfRoutes } from "./ingress-retries.ts";
 import { centresOf } from "./locations.ts";
 import type { ScenarioObjects, WrittenObjects } from "./objects.ts";
 
@@ -161,7 +162,7 @@ function compileEntryPoint(
         kind !== "loadBalancer" &&
         objects.objects.some(isLocalService)
       ) {
-        const text = `${name} announces a Service with externalTrafficPolicy: Local only from nodes that have one of its pods, as MetalLB does`;
+        const text = `${name} announces a Service with externalTrafficPolicy: Local only from nodes that have one of its pods, as ${referenceTitle("announcer")} does`;
         addAssumption(at, ["followsEndpoints"], text, problems);
       }
       if (kind === "vrrp") {
@@ -218,10 +219,10 @@ function compileEntryPoint(
           { message, warning: "differentRetries", doubt: { subjects: [`service/${service}`] } },
           problems,
         );
-      const shared = controllerDefaults(one, objects);
+      const retriesOf = retriesOfRoutes(one, objects);
       const settings = {
-        ...ingressRetries(one, shared),
-        retriesByService: annotatedRetries(one, shared, objects.objects, warn),
+        ...retriesOf(),
+        retriesByService: annotatedRetries(retriesOf, objects.objects, warn),
         isTopologyAware: one.topologyAware ?? false,
       };
       const passive = one.ejection === undefined ? {} : { passive: passiveHealthOf(one.ejection) };

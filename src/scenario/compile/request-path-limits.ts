@@ -5,6 +5,7 @@ import type { WarningKind } from "../../base/warnings.ts";
 import type { Service } from "../../kube/api/services.ts";
 import type { Problems } from "../../kube/read/problems.ts";
 import { addAssumption } from "../assumptions.ts";
+import { referenceTitle } from "../balancers/registry.ts";
 import type { ScenarioSpec } from "../schema/scenario.ts";
 import { addProblem, type Place } from "../shape.ts";
 import type { ServiceUsers } from "../traffic.ts";
@@ -136,7 +137,7 @@ function noteEntryPoints({ spec, users, services, warn, assume }: Context): void
     if (one.kind === "ingress" && one.topologyAware === undefined && zonal !== undefined)
       assume(
         at("topologyAware"),
-        `the ingress controller ignores the zone preference of ${zonal.service}, as ingress-nginx does by default`,
+        `the ingress controller ignores the zone preference of ${zonal.service}, as ${referenceTitle("ingress")} does by default`,
       );
   }
 }

@@ -9,7 +9,7 @@ import { itemsOf } from "../../kube/read/api-rules/rule.ts";
 import type { Field } from "../../kube/read/field.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
 import { dependenciesOn, type Evidence, nodeHost } from "./hosts.ts";
-import { manifestsOf, nameIn, selectorIn, textIn } from "./manifests.ts";
+import { manifestsOf, nameIn, productManifestsOf, selectorIn, textIn } from "./manifests.ts";
 import { nameOf } from "./service-graph.ts";
 
 const CLUSTER_HOST = /\.svc(?:\.|$)/;
@@ -41,7 +41,7 @@ export function natGateways(evidence: Evidence): HiddenDependency[] {
 
 /** Cilium takes the first matching node by name for each gateway, whatever its health. */
 export function ciliumGateways(evidence: Evidence): HiddenDependency[] {
-  return manifestsOf(evidence.rawManifests, "CiliumEgressGatewayPolicy").flatMap((policy) => {
+  return productManifestsOf(evidence.rawManifests, "CiliumEgressGatewayPolicy").flatMap((policy) => {
     const listed = itemsOf(policy.in("spec", "egressGateways"));
     const nodes = (listed.length > 0 ? listed : [policy.in("spec", "egressGateway")]).flatMap((gateway) => {
       const selects = selectorIn(gateway.at("nodeSelector"));

@@ -7,6 +7,7 @@ import { subjectOf } from "../../kube/rules/workload-kinds.ts";
 import { dataStoreKind, imageName } from "../applications/data-stores.ts";
 import { anySign, MONITORING_NAME } from "../applications/signs.ts";
 import { keyOfAny } from "../applications/workloads.ts";
+import { imagesNamed, PROXY_PROGRAMS } from "../balancers/registry.ts";
 import { type Address, addressesIn } from "./addresses.ts";
 import { withoutCycles } from "./call-chains.ts";
 import { nameOf, type ServiceGraph } from "./service-graph.ts";
@@ -46,7 +47,7 @@ const MONITOR_IMAGE = new RegExp(
 const FALLBACK_SERVICE = /memcached|flagd|unleash/;
 
 /** A reverse proxy passes each request to one of its upstreams. */
-const PROXY_IMAGE = /(?:^|\/)(?:nginx[\w-]*|haproxy|envoy|traefik|caddy|openresty|kong|apisix)(?:[:@]|$)/;
+const PROXY_IMAGE = imagesNamed([/caddy|openresty/, ...PROXY_PROGRAMS.map(({ imageName }) => imageName)]);
 const PROXY_NAME = /(?:^|-)(?:proxy|gateway)$/;
 
 interface NamedAddress extends Address {

@@ -8,21 +8,25 @@ import type { PodConfiguration } from "../../kube/read/pod-configuration.ts";
 import type { Exposure } from "../../kube/rules/exposure.ts";
 import { topControllers } from "../../kube/rules/snapshot/workloads.ts";
 import { isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.ts";
+import type { IngressController } from "../balancers/balancer.ts";
+import { GATEWAY_CONTROLLERS, INGRESS_CONTROLLERS } from "../balancers/registry.ts";
 import type { EntryPointInput } from "../schema/entry-points.ts";
 
-/** The images of each product, by the word with which the name or the controller of a class names it. */
-const IMAGES: Readonly<Record<string, RegExp>> = {
-  nginx: /ingress-nginx\/controller|nginx-ingress/,
-  traefik: /(?:^|\/|library-)traefik(?:[:@]|$)/,
-  kong: /(?:^|\/)kong(?:-gateway)?(?:[:@]|$)/,
-  haproxy: /(?:^|\/)(?:haproxy-ingress|haproxytech\/kubernetes-ingress)(?:[:@]|$)/,
-};
-const PRODUCT = /nginx|traefik|kong|haproxy|contour|istio|cilium|apisix/;
-/** Envoy also runs as a sidecar, so gateways that use it are known by their labels, and Contour's by its namespace. */
+/** The products whose pods can be recognised, in the order in which they are tried. */
+const WITH_PODS = INGRESS_CONTROLLERS.flatMap((product) =>
+  product.pods ? { product, ...product.pods } : [],
+).sort((a, b) => a.rank - b.rank);
+const CLASS_WORD = new RegExp(INGRESS_CONTROLLERS.map(({ classWord }) => classWord).join("|"));
+/** The proxy of a gateway can also run as a sidecar, so gateways are known by their labels. */
 const GATEWAY_LABELS = [
   "gateway.networking.k8s.io/gateway-name",
-  "gateway.envoyproxy.io/owning-gateway-name",
+  ...GATEWAY_CONTROLLERS.map(({ podLabel }) => podLabel),
 ];
+
+/** Whether the name or the controller of a class is a usual one of a proxy that runs in the cluster. */
+export function isProxyClass(name: string): boolean {
+  return CLASS_WORD.test(name) || GATEWAY_CONTROLLERS.some(({ className }) => className.test(name));
+}
 
 export function routingProxies(objects: readonly KubernetesObject[]): WorkloadObject[] {
   const controllerAbove = topControllers(objects);
@@ -52,10 +56,9 @@ export function selects({ service: { metadata, selector } }: Exposure, workload:
   );
 }
 
-/** Only nginx retries on another pod by default. */
 export function ingressEntryPoint(controller: WorkloadObject, name = "ingress"): EntryPointInput {
   const entryPoint = { name, kind: "ingress", workload: subjectOf(controller) } as const;
-  return productOf(controller) === "nginx" ? entryPoint : { ...entryPoint, tries: 1 };
+  return productOf(controller)?.retriesByDefault ? entryPoint : { ...entryPoint, tries: 1 };
 }
 
 export interface RouteServers {
@@ -79,7 +82,9 @@ export function serversOf(
     const parents = (route.parents ?? []).map(({ gateway }) => gateway.replace(/^.*\//, ""));
     const own = proxies.filter((one) => parents.includes(gatewayOf(one) ?? ""));
     return named(
-      own.length > 0 ? own : proxies.filter((one) => !gatewayOf(one) && productOf(one) !== "nginx"),
+      own.length > 0
+        ? own
+        : proxies.filter((proxy) => !gatewayOf(proxy) && !productOf(proxy)?.servesOnlyIngresses),
     );
   }
   const classOf = (proxy: WorkloadObject): string | undefined =>
@@ -93,18 +98,20 @@ export function serversOf(
   const ofClass = all.filter((one) => classOf(one) === route.className);
   if (ofClass.length > 0) return named(ofClass);
   const others = all.filter((one) => classOf(one) === undefined);
-  const product = PRODUCT.exec(route.controller ?? route.className)?.[0];
-  if (product !== undefined) return named(others.filter((one) => productOf(one) === product));
+  const classWord = CLASS_WORD.exec(route.controller ?? route.className)?.[0];
+  if (classWord !== undefined)
+    return named(others.filter((proxy) => productOf(proxy)?.classWord === classWord));
   // A name with a domain is that of a provider's add-on.
   const isOfOther = route.controller !== undefined || route.className.includes(".");
   return { proxies: isOfOther ? [] : others, isCertain: false };
 }
 
-function productOf({ metadata, template: { spec } }: WorkloadObject): string | undefined {
-  const runs = (image: RegExp): boolean => spec.containers.some((one) => image.test(one.image));
-  if (/contour/.test(`${metadata.namespace} ${metadata.name}`) && runs(/(?:^|\/)envoy(?:[:@]|$)/))
-    return "contour";
-  return Object.entries(IMAGES).find(([, image]) => runs(image))?.[0];
+function productOf({ metadata, template: { spec } }: WorkloadObject): IngressController | undefined {
+  return WITH_PODS.find(
+    ({ image, workloadName }) =>
+      spec.containers.some((container) => image.test(container.image)) &&
+      (workloadName?.test(`${metadata.namespace} ${metadata.name}`) ?? true),
+  )?.product;
 }
 
 function gatewayOf({ template: { labels } }: WorkloadObject): string | undefined {

@@ -8,18 +8,11 @@ import { readLabelSelector } from "../../kube/read/kinds/metadata.ts";
 import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 
 const KINDS = {
-  BFDProfile: "metallb.io",
-  BGPAdvertisement: "metallb.io",
-  BGPPeer: "metallb.io",
-  CiliumEgressGatewayPolicy: "cilium.io",
-  CiliumL2AnnouncementPolicy: "cilium.io",
   ClusterConfig: "eksctl.io",
   ClusterConfiguration: "kubeadm.k8s.io",
   ConfigMap: "",
   DNSEndpoint: "externaldns.k8s.io",
   EgressIP: "k8s.ovn.org",
-  IPAddressPool: "metallb.io",
-  L2Advertisement: "metallb.io",
   Node: "",
   PersistentVolume: "",
   SecretProviderClass: "secrets-store.csi.x-k8s.io",
@@ -34,11 +27,19 @@ export interface RawManifest {
 }
 
 export function isEvidence({ kind, field }: RawManifest): boolean {
-  return KINDS[kind as keyof typeof KINDS] === groupOf(field.at("apiVersion").value);
+  const group = groupOf(field.at("apiVersion").value);
+  return (
+    KINDS[kind as keyof typeof KINDS] === group || KNOWN_PRODUCTS.customKind(group, kind)?.isEvidence === true
+  );
 }
 
 export function manifestsOf(all: readonly RawManifest[], ...kinds: (keyof typeof KINDS)[]): Field[] {
-  return all.filter((one) => kinds.some((kind) => kind === one.kind)).map(({ field }) => field);
+  return productManifestsOf(all, ...kinds);
+}
+
+/** For the kinds that a product's objects.ts marks with `isEvidence`. */
+export function productManifestsOf(all: readonly RawManifest[], ...kinds: string[]): Field[] {
+  return all.filter(({ kind }) => kinds.includes(kind)).map(({ field }) => field);
 }
 
 export function textIn(field: Field | undefined, ...keys: string[]): string {

@@ -1,5 +1,5 @@
 /**
- * Puts the addresses that MetalLB and kube-vip announce on the path of the users, or makes them a doubt.
+ * Puts the addresses that products such as MetalLB announce on the path of the users, or makes them a doubt.
  *
  * If a scenario does not say how users reach the nodes, any node would do. In reality they need one that announces the
  * address of their Service, or of its ingress controller. Each distinct set of such nodes becomes a `vrrp` or `bgp` entry
@@ -16,26 +16,30 @@ import type { EntryPointModel } from "../../cluster/entry-points/rules/model.ts"
 import type { HiddenDependency } from "../../cluster/model/dependencies.ts";
 import type { TrafficModel } from "../../cluster/model/network.ts";
 import type { Service } from "../../kube/api/services.ts";
+import type { Field } from "../../kube/read/field.ts";
 import { type Exposure, exposures } from "../../kube/rules/exposure.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
 import { clusterNames, clusterOfCentre, type Topology } from "../../topology/topology.ts";
+import type { Announcement, Announcer } from "../balancers/announcer.ts";
+import { ANNOUNCERS } from "../balancers/registry.ts";
 import { compileEntryPoints } from "../compile/entry-points.ts";
 import type { ObjectContext, WrittenObjects } from "../compile/objects.ts";
 import type { EntryPointInput } from "../schema/entry-points.ts";
 import type { ScenarioSpec } from "../schema/scenario.ts";
 import { placeBelow } from "../shape.ts";
-import type { Announcement } from "./announcement.ts";
+import { withHolderTimers } from "./entry-point-timers.ts";
 import { assumeFact } from "./facts.ts";
 import type { Evidence } from "./hosts.ts";
-import { kubeVipAnnouncements } from "./kube-vip.ts";
-import { metalLbAnnouncements } from "./metallb.ts";
-import { withHolderTimers, withPeerTimers } from "./timers.ts";
 
 interface AddressSources {
   readonly spec: ScenarioSpec;
   readonly written: WrittenObjects;
   readonly topology: Topology;
   readonly traffic: readonly TrafficModel[];
+}
+
+interface ProductAnnouncement extends Announcement {
+  readonly announcer: Announcer;
 }
 
 /** The address that the users of one Service connect to. */
@@ -46,7 +50,7 @@ interface UsedAddress {
   /** False if a proxy that is not in the manifests serves its route, and may have any address or none. */
   readonly isCertain: boolean;
   /** For each cluster, the announcements that the address can have. The one with the most nodes is first. */
-  readonly byCluster: readonly (readonly Announcement[])[];
+  readonly byCluster: readonly (readonly ProductAnnouncement[])[];
 }
 
 /** Whether the entry points say nothing about how a request gets to a node. */
@@ -54,11 +58,20 @@ export function leavesAddressesOpen(chain: readonly (EntryPointInput | EntryPoin
   return chain.every(({ kind }) => kind === "dns" || kind === "ingress");
 }
 
-/** Whether MetalLB or kube-vip announces the addresses of Services. */
+/** Whether the manifests have a product whose announcements become entry points. */
 export function hasAnnouncer(written: Pick<WrittenObjects, "objects" | "configuration">): boolean {
-  return (
-    written.configuration.resources("metallb.io", "IPAddressPool").length > 0 ||
-    kubeVipAnnouncements(undefined, written, [], []).length > 0
+  return ANNOUNCERS.some(({ addresses }) => addresses?.isInstalled(written));
+}
+
+/** Whether a Service's `loadBalancerClass` asks for such a product. */
+export function isAnnouncerClass(className: string): boolean {
+  return ANNOUNCERS.some(({ addresses }) => addresses?.className.test(className));
+}
+
+/** Whether the object is simulated by the entry points that are derived from the manifests. */
+export function isAddressObject(object: Field, kind: string): boolean {
+  return ANNOUNCERS.some(
+    ({ addresses, simulatedBy }) => addresses !== undefined && (simulatedBy?.(object, kind) ?? []).length > 0,
   );
 }
 
@@ -86,8 +99,8 @@ export function announcedAddresses(
   const names = new Set(stated.map(({ name }) => name));
   return [...groups.values()].flatMap((group) => {
     const { announcement } = present(group[0], "a group has a member");
-    let name: string = announcement.product;
-    for (let count = 2; names.has(name); count++) name = `${announcement.product}-${count}`;
+    let { name } = announcement.announcer;
+    for (let count = 2; names.has(name); count++) name = `${announcement.announcer.name}-${count}`;
     names.add(name);
     const services = listText(group.map(({ service }) => nameText(subjectOf(service))));
     const text = `users reach ${services} through ${nodesText(announcement, sources.topology)} (${announcement.source})`;
@@ -187,11 +200,12 @@ function usedAddresses(chain: readonly EntryPointModel[], sources: AddressSource
     const nodes = topology.nodes.filter(
       ({ centre, joinsAtUs }) => joinsAtUs === undefined && clusterOfCentre(topology, centre) === index,
     );
-    return (service: Service | undefined): Announcement[] => {
-      const found = [
-        ...metalLbAnnouncements(service, manifests, nodes),
-        ...kubeVipAnnouncements(service, manifests, nodes, controlPlaneNodes),
-      ];
+    return (service: Service | undefined): ProductAnnouncement[] => {
+      const found = ANNOUNCERS.flatMap((announcer) => {
+        const announcements =
+          announcer.addresses?.announcements(service, manifests, nodes, controlPlaneNodes) ?? [];
+        return announcements.map((announcement) => ({ ...announcement, announcer }));
+      });
       const announced = found.filter((announcement) => announcement.nodes.length > 0);
       return announced.length > 0 ? announced.sort((a, b) => b.nodes.length - a.nodes.length) : found;
     };
@@ -225,13 +239,13 @@ function frontOf(
 }
 
 /** One entry point has the hosts of all clusters, so these must announce the address in the same way. */
-function simulatedAnnouncement({ isCertain, byCluster }: UsedAddress): Announcement | undefined {
+function simulatedAnnouncement({ isCertain, byCluster }: UsedAddress): ProductAnnouncement | undefined {
   const widest = byCluster.map(([announcement]) => announcement);
   const [first] = widest;
-  const isAlike = (other: Announcement | undefined): boolean =>
+  const isAlike = (other: ProductAnnouncement | undefined): boolean =>
     other !== undefined &&
     other.nodes.length > 0 &&
-    other.product === first?.product &&
+    other.announcer === first?.announcer &&
     other.kind === first.kind;
   if (!isCertain || first === undefined || !widest.every(isAlike)) return undefined;
   return { ...first, nodes: widest.flatMap((announcement) => announcement?.nodes ?? []) };
@@ -239,7 +253,7 @@ function simulatedAnnouncement({ isCertain, byCluster }: UsedAddress): Announcem
 
 function entryPointOf(
   name: string,
-  { product, kind, source, nodes, lease, holdUs }: Announcement,
+  { announcer, kind, source, nodes, lease, holdUs }: ProductAnnouncement,
   { spec, written, topology }: AddressSources,
   { place: specPlace, problems }: ObjectContext,
 ): EntryPointModel[] {
@@ -249,9 +263,10 @@ function entryPointOf(
   const input: EntryPointInput =
     kind === "vrrp"
       ? withHolderTimers(bare, lease, written, { place, problems })
-      : product === "metallb"
-        ? withPeerTimers(bare, written, { place, problems })
-        : { ...bare, ...(holdUs !== undefined && { hold: formatDuration(holdUs) }) };
+      : (announcer.withBgpTimers?.(bare, written, { place, problems }) ?? {
+          ...bare,
+          ...(holdUs !== undefined && { hold: formatDuration(holdUs) }),
+        });
   return compileEntryPoints([input], spec.provider, topology, written, place, problems).map((model) => ({
     ...model,
     announcedBy: source,

@@ -7,7 +7,6 @@ import { isModelled } from "../../kube/read/kind-readers.ts";
 import { hasLonghornSettings, reducedLonghornSettings } from "../../kube/read/longhorn-settings.ts";
 import type { Mapping } from "../../kube/read/operators/manifest.ts";
 import { Problems } from "../../kube/read/problems.ts";
-import { reducedMetalLbObject } from "../../kube/read/reduce/address-announcers.ts";
 import {
   isReadByOperator,
   reducedByProduct,
@@ -60,7 +59,7 @@ function reducedObjects(object: Field): Mapping[] {
   )
     return [reducedManifest(value, KNOWN_PRODUCTS)];
   const spec = reducedPoolSpec(object);
-  return [reducedMetalLbObject(value) ?? { ...stubOf(value, KNOWN_PRODUCTS), ...(spec && { spec }) }];
+  return [{ ...stubOf(value, KNOWN_PRODUCTS), ...(spec && { spec }) }];
 }
 
 /** The items of a typed list such as `PodList` may omit their kind. */

@@ -13,8 +13,8 @@ import { isUndecodedError } from "../../kube/read/undecoded.ts";
 import type { AdviseOnSource } from "../../kube/read/unrendered-sources.ts";
 import type { YamlDocument } from "../../kube/read/yaml-document.ts";
 import { isWorkload } from "../../kube/rules/workload-kinds.ts";
+import { isAddressObject } from "../evidence/service-addresses.ts";
 import { isBackupResource } from "../evidence/shown-copies.ts";
-import { isMetalLbObject } from "../evidence/timers.ts";
 import type { ManifestsEntry } from "../rendered-sources.ts";
 import type { WrittenSource } from "../schema/check-sources.ts";
 import { waitsToCopy } from "./copied-waits.ts";
@@ -130,7 +130,7 @@ function readManifests(
   const isPiped = paths.includes("-") && from.readFile("-") !== undefined;
   // Only a study has damaged-data.yaml, which takes its backups from the manifests.
   const isReadLater = (object: Field, kind: string): boolean =>
-    isMetalLbObject(object, kind) || (sites !== undefined && isBackupResource(object, kind));
+    isAddressObject(object, kind) || (sites !== undefined && isBackupResource(object, kind));
   const reading = { sizeLimits: SIMULATION_LIMITS, isReadLater, advise };
   const found = findManifests(searchPaths, from, reading, rendered);
   if (found.renderedErrors.length > 0) return { errors: found.renderedErrors };

@@ -4,32 +4,28 @@
  */
 
 import { APPLICATION_GATEWAY, type ClassReference, cloudControllerOf } from "../../api/cloud-providers.ts";
-import type { Canary, ParentReference } from "../../api/gateways.ts";
+import type { ParentReference } from "../../api/gateways.ts";
 import type { ControllerClass } from "../../api/load-balancers.ts";
 import { patternOf } from "../../api/patterns.ts";
 import type { RouteBackend, RouteObject, RouteRule, RouteValue } from "../../api/routes.ts";
 import { ANNOTATION_INGRESS_CLASS } from "../../api/well-known.ts";
 import type { Field } from "../field.ts";
+import type { IngressDialect } from "../ingress-dialect.ts";
 import { ACTION_PORT, type RouteAction, readAlbAction } from "./alb-actions.ts";
 import { readMetadata } from "./metadata.ts";
 
 const INGRESS_MATCH = { Exact: "exact", Prefix: "prefix" } as const;
 
-/**
- * With either annotation, ingress-nginx treats paths as regular expressions (enforceRegexModifier in its
- * template.go).
- */
-const REGEX = "nginx.ingress.kubernetes.io/use-regex";
-const REWRITE = "nginx.ingress.kubernetes.io/rewrite-target";
-const CANARY = "nginx.ingress.kubernetes.io/canary";
-
-export function readIngress(object: Field, ingressClass?: ControllerClass): RouteObject {
+export function readIngress(
+  object: Field,
+  dialects: readonly IngressDialect[],
+  ingressClass?: ControllerClass,
+): RouteObject {
   const spec = object.at("spec");
   spec.requireMapping("a spec");
   const metadata = readMetadata(object, "namespaced");
-  const rewritten = metadata.annotations[REWRITE] ?? "";
   const isPattern = (path: string): boolean =>
-    metadata.annotations[REGEX] === "true" || (rewritten !== "" && rewritten !== path);
+    dialects.some((dialect) => dialect.isPattern(path, metadata.annotations));
   const className =
     spec.at("ingressClassName").optionalString() ??
     metadata.annotations[ANNOTATION_INGRESS_CLASS] ??
@@ -69,13 +65,15 @@ export function readIngress(object: Field, ingressClass?: ControllerClass): Rout
   const fallback = actionOf(spec.at("defaultBackend"))?.backends ?? [];
   const fallbackHosts = hosts.length === 0 ? [""] : hosts.map((rule) => rule.at("host").stringOr(""));
   const defaultHosts = fallback.length === 0 ? [] : [...new Set(fallbackHosts)];
-  const isCanary = metadata.annotations[CANARY] === "true";
+  const [canary] = dialects.flatMap(
+    (dialect) => dialect.canaryOf(metadata.annotations, object.in("metadata", "annotations")) ?? [],
+  );
   return {
     kind: "Ingress",
     metadata,
     ...(className === undefined ? {} : { className }),
     ...(controller === undefined ? {} : { controller }),
-    ...(isCanary ? { canary: readCanary(object.in("metadata", "annotations")) } : {}),
+    ...(canary && { canary }),
     rules: [
       ...rules,
       ...defaultHosts.map(
@@ -117,25 +115,6 @@ function implementationSpecific(ingressClass: ClassReference, path: string): Pat
   if (path.endsWith("/*") && (provider !== undefined || ingressClass.className === undefined))
     return { match: "text", path: path.slice(0, -1) };
   return { match: provider === "google" ? "exact" : "text", path };
-}
-
-function readCanary(annotations: Field): Canary {
-  const text = (suffix: string): string => annotations.at(`${CANARY}-${suffix}`).stringOr("");
-  const count = (suffix: string): number => {
-    if (/^\d*$/.test(text(suffix))) return Number(text(suffix));
-    annotations
-      .at(`${CANARY}-${suffix}`)
-      .problem("this is not a whole number, so ingress-nginx ignores it", { warning: "ignoredByCluster" });
-    return 0;
-  };
-  return {
-    // A total below 100 counts as 100 (balancer.lua).
-    fraction: Math.min(1, count("weight") / Math.max(100, count("weight-total"))),
-    header: text("by-header"),
-    headerValue: text("by-header-value"),
-    headerPattern: text("by-header-pattern"),
-    cookie: text("by-cookie"),
-  };
 }
 
 export function readHttpRoute(object: Field): RouteObject {

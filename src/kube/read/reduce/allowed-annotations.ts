@@ -11,7 +11,6 @@ export interface AnnotationRule {
   reduce?(text: string): string;
 }
 
-const NGINX = "nginx.ingress.kubernetes.io/";
 const ALB = "alb.ingress.kubernetes.io/";
 const NLB = "service.beta.kubernetes.io/aws-load-balancer-";
 
@@ -32,12 +31,8 @@ const ANNOTATIONS: readonly AnnotationRule[] = [
       "autoscaling.keda.sh/paused(-replicas)?|*.sigs.k8s.io/exclusive-topology",
       "rabbitmq.com/disable-default-topology-spread-constraints",
       "external-dns(.alpha)?.kubernetes.io/(ttl|cloudflare-proxied|hostname|target)",
-      "metallb.(io|universe.tf)/(address-pool|loadBalancerIPs|ip-allocated-from-pool)|kube-vip.io/ignore",
       "apf.kubernetes.io/autoupdate-spec",
       "kubernetes.io/ingress.class|ingressclass.kubernetes.io/is-default-class|cloud.google.com/neg",
-      `${NGINX}(use-regex|affinity|load-balance|service-upstream|ssl-passthrough)`,
-      `${NGINX}canary(-weight(-total)?|-by-cookie|-by-header(-value|-pattern)?)?`,
-      `${NGINX}proxy-(connect-timeout|read-timeout|next-upstream(-tries|-timeout)?)`,
       `${NLB}(type|nlb-target-type|cross-zone-load-balancing-enabled)`,
       `${NLB}healthcheck-(interval|timeout|(un)?healthy-threshold)`,
       `${ALB}(target-type|healthcheck-(interval|timeout)-seconds|(un)?healthy-threshold-count)`,
@@ -45,7 +40,6 @@ const ANNOTATIONS: readonly AnnotationRule[] = [
       "appgw.ingress.kubernetes.io/health-probe-(interval|timeout|unhealthy-threshold)",
     ],
   },
-  { keys: [`${NGINX}rewrite-target`], reduce: (text) => text.replace(/^(?!\/).+|(?<=\?).+/s, PLACEHOLDER) },
   { keys: [`(${NLB}|${ALB})(target-group-)?attributes`], reduce: crossZoneAttribute },
   { keys: [`${NLB}subnets`], reduce: (text) => text.replace(/[^,]+/g, "subnet") },
   { keys: [`${ALB}actions.*`], reduce: reducedAction },
@@ -55,8 +49,7 @@ const ANNOTATIONS: readonly AnnotationRule[] = [
       // These identify the cloud provider, or ask a webhook for a sidecar.
       `${NLB}*|cloud.google.com/*|networking.gke.io/*|service.beta.kubernetes.io/azure-*|*inject*`,
       // These cause a warning.
-      `${NGINX}(auth-url|default-backend|limit-(connections|rpm|rps)|mirror-target|server-alias|upstream-hash-by)`,
-      `${NGINX}(permanent|temporal)-redirect|${ALB}conditions.*`,
+      `${ALB}conditions.*`,
     ],
     reduce: switchOrPlaceholder,
   },

@@ -16,7 +16,6 @@ import { patched } from "../operators/manifest.ts";
 import type { KnownProducts } from "../products.ts";
 import { withRenewedStamp } from "../template-stamp.ts";
 import { writeYaml } from "../yaml.ts";
-import { announcerSettings } from "./address-announcers.ts";
 import { PLACEHOLDER } from "./allowed-annotations.ts";
 import { CLOSED_FIELDS, DEVICE_MAPS, FIELDS, MAPS, PLACEHOLDER_FIELDS } from "./allowed-fields.ts";
 import { keptSettings } from "./kept-paths.ts";
@@ -136,8 +135,16 @@ function reducedMapping(mapping: Mapping, place: Place): Mapping {
   const kept = Object.fromEntries(members.filter(isKept));
   if (place.key === "spec") return { ...kept, ...resolverSettings(mapping) };
   return place.key === "containers"
-    ? { ...kept, ...announcerSettings(mapping), ...autoscalerArguments(mapping) }
+    ? { ...kept, ...productSettings(mapping, place.products), ...autoscalerArguments(mapping) }
     : kept;
+}
+
+/** Returns the variables and flags of a container that are read, if it runs a product. */
+function productSettings(container: Mapping, { containerReducers }: KnownProducts): Mapping {
+  const { image, env, command, args } = container;
+  if (typeof image !== "string" || (env ?? command ?? args) === undefined) return {};
+  const words = [command, args].flat().map(String);
+  return Object.assign({}, ...containerReducers.map((reduce) => reduce(image, words, container)));
 }
 
 function autoscalerArguments({ image, command, args }: Mapping): Mapping {

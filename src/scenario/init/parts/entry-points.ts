@@ -5,8 +5,9 @@ import type { Node } from "../../../kube/api/nodes.ts";
 import type { RouteObject } from "../../../kube/api/routes.ts";
 import type { ProviderName } from "../../../kube/providers/table.ts";
 import { asksForCloud, cloudControllerFor, type Exposure, exposures } from "../../../kube/rules/exposure.ts";
+import { referenceTitle } from "../../balancers/registry.ts";
 import { ingressControllers, ingressEntryPoint } from "../../evidence/ingress-controllers.ts";
-import { hasAnnouncer } from "../../evidence/service-addresses.ts";
+import { hasAnnouncer, isAnnouncerClass } from "../../evidence/service-addresses.ts";
 import type { EntryPointInput } from "../../schema/entry-points.ts";
 import type { ClusterFacts } from "../facts.ts";
 import type { Contribution, Guess } from "../part.ts";
@@ -29,7 +30,6 @@ const CLOUD_OF: Readonly<Partial<Record<ProviderName, CloudProvider>>> = {
   aks: "azure",
 };
 
-const ANNOUNCER_CLASS = /metal-?lb|kube-vip/i;
 const FIELD = "network.entryPoints";
 const NO_PROXY =
   "the ingress controller or gateway never fails (the manifests do not show which pods it runs in)";
@@ -65,7 +65,7 @@ export function entryPointsPart({
   const isAnnounced =
     !own.omitsFacts && configuration !== undefined && hasAnnouncer({ objects, configuration });
   const isSimulated = ({ service }: Exposure): boolean =>
-    provider === undefined && isAnnounced && ANNOUNCER_CLASS.test(service.loadBalancerClass ?? "");
+    provider === undefined && isAnnounced && isAnnouncerClass(service.loadBalancerClass ?? "");
   const unknown = [...unknownProxy, ...otherLoadBalancers(all.filter((exposure) => !isSimulated(exposure)))];
   if (provider === undefined && (isAnnounced || (ingress === undefined && !hasLocal)))
     return { assumptions: unknown };
@@ -77,7 +77,9 @@ export function entryPointsPart({
     provider === undefined ? generic : [{ name: provider, kind: "cloudLoadBalancer", provider }];
   const guesses = [
     provider === undefined && "DNS health checks move clients away from a lost zone",
-    provider === undefined && hasLocal && "a load balancer in each zone checks the nodes as HAProxy does",
+    provider === undefined &&
+      hasLocal &&
+      `a load balancer in each zone checks the nodes as ${referenceTitle("loadBalancer")} does`,
     isServedByCloud &&
       ingress === undefined &&
       "the cloud load balancer serves the Ingresses and HTTPRoutes, because no ingress controller was found",

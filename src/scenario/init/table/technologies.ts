@@ -4,6 +4,8 @@ import { closestOf } from "../../../base/spelling.ts";
 import type { CsvRow } from "../../../kube/read/csv.ts";
 import { BUILT_IN_PROFILES } from "../../applications/registry.ts";
 import { PROFILE_SIGNS } from "../../applications/signs.ts";
+import type { ProxyProgram } from "../../balancers/balancer.ts";
+import { PROXY_PROGRAMS } from "../../balancers/registry.ts";
 import { given, headerOf, type WarnOfRow } from "./cells.ts";
 import { columnNames } from "./columns.ts";
 import { ABBREVIATIONS, isTool, storeIn } from "./databases.ts";
@@ -14,9 +16,11 @@ const RUNTIME = new RegExp(
     "java|jvm|(?:open)?jdk|kotlin|scala|spring(?:boot|cloud)?|quarkus|micronaut|dubbo|tomcat|jboss|wildfly|weblogic|websphere",
     "node(?:js)?|javascript|typescript|js|react|angular|vue(?:js)?|nextjs|nestjs|express",
     "python|django|flask|fastapi|go|golang|rust|ruby|rails|php|laravel|symfony|perl|elixir|erlang",
-    "net|dotnet|c#|c\\+\\+|nginx|openresty|httpd|iis|envoy|traefik",
+    "net|dotnet|c#|c\\+\\+|openresty|httpd|iis",
+    ...proxyWords("runtime"),
   ].join("|")})\\d*$`,
 );
+const STATELESS = new RegExp(`^(?:${["memcached", ...proxyWords("stateless")].join("|")})[\\s\\d.]*$`, "i");
 /** These say that a row is stateless, but are too general to outweigh a name such as "orders-db". */
 const GENERAL_KIND = /^(?:web|(?:web ?)?(?:app|application|应用|應用))$/i;
 /** Phrases about a store that have the word of a runtime. */
@@ -82,8 +86,7 @@ export function technologyOf(cell: string): Technology | undefined {
   const runtime = { profile: "", isUsual: false };
   if (isGeneralKind(cell)) return runtime;
   // In "RabbitMQ (Erlang)", the brackets say what the store is written in.
-  if (hasRuntime(cell.replace(/\(.*?\)/g, " ")) || /^(?:haproxy|memcached)[\s\d.]*$/i.test(cell))
-    return runtime;
+  if (hasRuntime(cell.replace(/\(.*?\)/g, " ")) || STATELESS.test(cell)) return runtime;
   const stores = cell.split(/[,+/;、&]/).flatMap((item) => storeOf(item.trim()) ?? []);
   if (stores.length === 0) return hasRuntime(cell) ? runtime : undefined;
   const replicator = wordsOf(cell).find((word) => REPLICATORS.includes(word));
@@ -122,4 +125,8 @@ function wordsOf(cell: string): readonly string[] {
     .replace("集群", " cluster ")
     .replace("哨兵", " sentinel ");
   return text.match(/[a-z\d]+(?:#|\+\+)?/g) ?? [];
+}
+
+function proxyWords(role: ProxyProgram["inTables"]): string[] {
+  return PROXY_PROGRAMS.flatMap(({ nameWord, inTables }) => (inTables === role ? (nameWord ?? []) : []));
 }

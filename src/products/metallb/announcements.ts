@@ -18,10 +18,10 @@ import type { Service } from "../../kube/api/services.ts";
 import { LABEL_EXCLUDE_FROM_BALANCERS } from "../../kube/api/well-known.ts";
 import { itemsOf } from "../../kube/read/api-rules/rule.ts";
 import type { Field } from "../../kube/read/field.ts";
+import type { Announcement } from "../../scenario/balancers/announcer.ts";
+import type { WrittenObjects } from "../../scenario/compile/objects.ts";
+import { nameIn, productManifestsOf, selectorIn, textIn } from "../../scenario/evidence/manifests.ts";
 import type { TopologyNode } from "../../topology/topology.ts";
-import type { WrittenObjects } from "../compile/objects.ts";
-import type { Announcement } from "./announcement.ts";
-import { manifestsOf, nameIn, selectorIn, textIn } from "./manifests.ts";
 
 interface AddressPool {
   readonly name: string;
@@ -33,6 +33,7 @@ const ADVERTISEMENTS = [
   ["L2Advertisement", "vrrp"],
   ["BGPAdvertisement", "bgp"],
 ] as const;
+export const CLASS_NAME = /metal-?lb/i;
 const SPEAKER_IMAGE = /metallb[/-]speaker/;
 
 /** Returns each announcement that the Service can get. Without `service`, it returns those of any Service. */
@@ -42,16 +43,16 @@ export function metalLbAnnouncements(
   nodes: readonly TopologyNode[],
 ): Announcement[] {
   const { rawManifests } = written;
-  if (manifestsOf(rawManifests, "IPAddressPool", "L2Advertisement", "BGPAdvertisement").length === 0)
+  if (productManifestsOf(rawManifests, "IPAddressPool", "L2Advertisement", "BGPAdvertisement").length === 0)
     return [];
   // The class is a flag of the controller, and has no default.
-  if (!/metal-?lb/i.test(service?.loadBalancerClass ?? "metallb")) return [];
+  if (!CLASS_NAME.test(service?.loadBalancerClass ?? "metallb")) return [];
   const speakers = speakerNodes(written, nodes);
   const allPools = poolsIn(written);
   const pools = service === undefined ? allPools : poolsFor(service, allPools, written);
   const announcements = pools.flatMap((pool) =>
     ADVERTISEMENTS.flatMap(([objectKind, kind]): Announcement[] => {
-      const advertisements = manifestsOf(rawManifests, objectKind).filter(
+      const advertisements = productManifestsOf(rawManifests, objectKind).filter(
         (advertisement) =>
           advertises(advertisement, pool) &&
           (service === undefined ||
@@ -61,20 +62,20 @@ export function metalLbAnnouncements(
       const tests = advertisements.map((advertisement) => nodeTest(advertisement, kind, written));
       const source = `${objectKind} ${listText(advertisements.map(nameIn))}`;
       const announcing = speakers.filter(({ labels }) => tests.some((selects) => selects(labels)));
-      return [{ product: "metallb", kind, source, nodes: announcing }];
+      return [{ kind, source, nodes: announcing }];
     }),
   );
   if (announcements.length > 0) return announcements;
   const source = pools.length > 0 ? `IPAddressPool ${listText(pools.map(({ name }) => name))}` : "MetalLB";
-  return [{ product: "metallb", kind: "vrrp", source, nodes: [] }];
+  return [{ kind: "vrrp", source, nodes: [] }];
 }
 
 /** Without any IPAddressPool, the pools are those that the advertisements name, or else one without a name. */
 function poolsIn({ rawManifests }: WrittenObjects): AddressPool[] {
-  const manifests = manifestsOf(rawManifests, "IPAddressPool");
+  const manifests = productManifestsOf(rawManifests, "IPAddressPool");
   if (manifests.length > 0) return manifests.map((manifest) => ({ name: nameIn(manifest), manifest }));
-  const names = manifestsOf(rawManifests, "L2Advertisement", "BGPAdvertisement").flatMap((advertisement) =>
-    textsIn(advertisement.in("spec", "ipAddressPools")),
+  const names = productManifestsOf(rawManifests, "L2Advertisement", "BGPAdvertisement").flatMap(
+    (advertisement) => textsIn(advertisement.in("spec", "ipAddressPools")),
   );
   return Array.from(new Set(names.length > 0 ? names : [""]), (name) => ({ name }));
 }
@@ -163,7 +164,7 @@ function advertises(advertisement: Field, { name, manifest }: AddressPool): bool
 /** If the manifests have no BGPPeer for the advertisement, every node is taken to have one. */
 function nodeTest(advertisement: Field, kind: Announcement["kind"], { rawManifests }: WrittenObjects) {
   const peerNames = textsIn(advertisement.in("spec", "peers"));
-  const peers = (kind === "bgp" ? manifestsOf(rawManifests, "BGPPeer") : []).filter(
+  const peers = (kind === "bgp" ? productManifestsOf(rawManifests, "BGPPeer") : []).filter(
     (peer) => peerNames.length === 0 || peerNames.includes(nameIn(peer)),
   );
   const isSelected = anyOf(advertisement.in("spec", "nodeSelectors"));

@@ -11,16 +11,16 @@
 import { type Micros, SECOND, YEAR } from "../../base/units/time.ts";
 import { subjectText } from "../../base/words.ts";
 import { daemonNodes } from "../../cluster/model/daemon-nodes.ts";
-import { isKubeVipImage, KUBE_VIP_FLAGS } from "../../kube/api/kube-vip.ts";
 import type { KubernetesObject } from "../../kube/api/objects.ts";
 import type { Service } from "../../kube/api/services.ts";
 import { flagValue } from "../../kube/read/command-flags.ts";
 import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { AddressLease, Announcement } from "../../scenario/balancers/announcer.ts";
+import type { WrittenObjects } from "../../scenario/compile/objects.ts";
+import { timerUs } from "../../scenario/evidence/manifests.ts";
+import type { Timer } from "../../scenario/evidence/timers.ts";
 import type { TopologyNode } from "../../topology/topology.ts";
-import type { WrittenObjects } from "../compile/objects.ts";
-import type { AddressLease, Announcement } from "./announcement.ts";
-import { timerUs } from "./manifests.ts";
-import type { Timer } from "./timers.ts";
+import { isKubeVipImage, KUBE_VIP_FLAGS } from "./settings.ts";
 
 type Variable = keyof typeof KUBE_VIP_FLAGS;
 type Manifests = Pick<WrittenObjects, "objects" | "configuration">;
@@ -71,7 +71,6 @@ export function kubeVipAnnouncements(
   const lease = serviceLeaseOf(first);
   return [
     {
-      product: "kube-vip",
       kind: lease === undefined ? "bgp" : "vrrp",
       source: subjectText(subjectOf(first.object)),
       nodes: nodes.filter(({ name }) => running.has(name)),

@@ -1,0 +1,6 @@
+import type { Balancer } from "../../scenario/balancers/balancer.ts";
+
+export const BALANCER: Balancer = {
+  ingressController: { classWord: "apisix" },
+  proxy: { imageName: /apisix/ },
+};
