@@ -6,11 +6,9 @@ import type { Model } from "../cluster/model/model.ts";
 import type { PodDisruptionBudget } from "../kube/api/disruptions.ts";
 import type { KubernetesObject } from "../kube/api/objects.ts";
 import { isWorkload, subjectOf } from "../kube/rules/workload-kinds.ts";
+import { KNOWN_PRODUCTS } from "../products/known-products.ts";
 
-/** The cluster operator's preStop hook runs this (internal/resource/statefulset.go). */
-const RABBITMQ_WAIT = "await_online_quorum_plus_one";
-/** `seatrial snapshot` keeps no commands, so the operator's pods are also known by their labels. */
-const RABBITMQ_LABELS = ["app.kubernetes.io/component", "app.kubernetes.io/part-of"];
+const QUORUM_HOOKS = KNOWN_PRODUCTS.operators.flatMap(({ quorumHook }) => quorumHook ?? []);
 
 /**
  * Operators such as CloudNativePG protect the primary with a budget that allows no disruption, and switch over when
@@ -50,9 +48,11 @@ function keepsPrimary({ minAvailable }: PodDisruptionBudget): boolean {
 function waitsForQuorum(object: KubernetesObject): boolean {
   if (!isWorkload(object)) return false;
   const { labels, spec } = object.template;
-  const isOperators = RABBITMQ_LABELS.every((key) => labels[key] === "rabbitmq");
-  return spec.containers.some(
-    ({ preStop }) =>
-      preStop?.type === "exec" && (isOperators || preStop.command.join(" ").includes(RABBITMQ_WAIT)),
-  );
+  return QUORUM_HOOKS.some((hook) => {
+    const hasLabels = Object.entries(hook.labels).every(([key, value]) => labels[key] === value);
+    return spec.containers.some(
+      ({ preStop }) =>
+        preStop?.type === "exec" && (hasLabels || preStop.command.join(" ").includes(hook.command)),
+    );
+  });
 }

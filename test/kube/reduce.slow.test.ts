@@ -80,8 +80,9 @@ describe("A reduced manifest", () => {
   });
 
   it("keeps every field that a reader asks for", () => {
+    const { text, other, closed } = KNOWN_PRODUCTS.operatorFields;
     const isListed = new Set(
-      [...Object.values(allowed), ...Object.values(KNOWN_PRODUCTS.operatorFields)]
+      [...Object.values(allowed), text, other, closed]
         .filter((table) => typeof table !== "function")
         .flatMap((table) => [...table].flat().flatMap((one) => (typeof one === "string" ? one : [...one])))
         .flatMap((name) => [name, ...name.split(".")]),

@@ -67,7 +67,7 @@ describe("a setting of a store", () => {
 
   it("that raises Sentinel's quorum is blamed instead of the replicas", () => {
     const placement = { kind: "tooFewMembers", members: 3, quorum: 3 };
-    expect(diagnosisOf({ placement, storeTrait: "redisQuorum" }, "noQuorum").setting).toBe("quorum");
+    expect(diagnosisOf({ placement, storeTrait: "raisedQuorum" }, "noQuorum").setting).toBe("quorum");
     expect(diagnosisOf({ placement }, "noQuorum").setting).toBe("spec.replicas");
   });
 

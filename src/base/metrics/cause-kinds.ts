@@ -353,7 +353,8 @@ export const CAUSE_KINDS = {
       `pooled connections stayed on the former primary of ${object}, which refused their writes`,
   },
   partitionsUnavailable: {
-    description: "Some or all of Kafka's partitions refused writes, or could not confirm them (detail: why).",
+    description:
+      "Some or all of a broker's partitions refused writes, or could not confirm them (detail: why).",
     sentence: ({ object, detail }) => `partitions of ${object} were unavailable: ${detail}`,
   },
 

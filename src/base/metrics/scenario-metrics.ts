@@ -181,7 +181,7 @@ const WHOLE_RUN_METRICS = {
     subjects: ["data"],
     label: "Time without writes",
     description:
-      "The total time during which an item of `spec.data` could not accept writes. It is also reported for each application with a primary. For Kafka, it is the mean over the partitions.",
+      "The total time during which an item of `spec.data` could not accept writes. It is also reported for each application with a primary. For a broker with partitions, it is their mean.",
     better: "lower",
   },
   writeLatency: {

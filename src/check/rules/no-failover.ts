@@ -1,4 +1,5 @@
 import { subjectText } from "../../base/words.ts";
+import { productExamples } from "../../remedies/list/products.ts";
 import { membersWith } from "../detection/outages.ts";
 import { initialPods, podsOf } from "../detection/workload-facts.ts";
 import { outageTitle } from "../titles.ts";
@@ -16,7 +17,7 @@ export const noFailover: Rule = {
   title: outageTitle,
   treatment: {
     candidates: [],
-    advice: "Add automatic failover, for example with an operator, Patroni or Sentinel.",
+    advice: `Add automatic failover, for example with an operator, ${productExamples("failoverManager")}.`,
   },
 };
 

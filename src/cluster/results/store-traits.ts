@@ -27,15 +27,13 @@ export function storeTraits({
     }
   }
   for (const application of applications) {
-    const { name, profile, members, replication } = application;
+    const { name, adjustable, members, replication } = application;
     const replicas = members.reduce((sum, one) => sum + (ROLES[one.role].holdsData ? one.replicas : 0), -1);
     if (replicas > 1 && replication.confirmations === replicas) traits.set(name, "allConfirm");
     const votes = quorumOf(application);
-    if (profile === "mongodb" && members.some(({ role }) => role === "arbiter")) traits.set(name, "arbiter");
-    if (profile === "minio" && votes && votes.quorum > majorityOf(votes.members))
-      traits.set(name, "lowParity");
-    if (profile === "redis-sentinel" && votes && votes.quorum > majorityOf(votes.members))
-      traits.set(name, "redisQuorum");
+    if (adjustable?.arbiter && members.some(({ role }) => role === "arbiter")) traits.set(name, "arbiter");
+    if (adjustable?.quorum && votes && votes.quorum > majorityOf(votes.members))
+      traits.set(name, adjustable.quorum);
   }
   for (const { of, standbyIn } of external)
     if (standbyIn) traits.set(of, standbyIn === "ownRegion" ? "standbyInOwnRegion" : "standbyInOtherRegion");

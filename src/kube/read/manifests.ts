@@ -199,7 +199,8 @@ class ManifestReader {
       }
       return;
     }
-    for (const [field, message] of unmodelledQueueFields(object, kind)) this.#noteBatchField(field, message);
+    for (const [field, message] of unmodelledQueueFields(object, kind, this.#options.products))
+      this.#noteBatchField(field, message);
     const batchKind = batchKindOf(object, kind);
     if (batchKind !== undefined) this.#readBatchKind(object.quotingOnly(this.#reduced), batchKind);
     else if (isModelled(kind, object.at("apiVersion"), this.#options.products)) this.#read(object, kind);

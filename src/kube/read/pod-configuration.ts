@@ -44,11 +44,7 @@ const TRANSIENT_VOLUMES = [
 ];
 
 /** The custom resources that hold nothing but settings of a store, by API group. */
-const STORE_SETTINGS: ReadonlyMap<string, readonly string[]> = new Map([
-  ["rabbitmq.com", ["Queue", "Policy"]],
-  ["jetstream.nats.io", ["Stream", "KeyValue", "ObjectStore", "Consumer"]],
-  ["ceph.rook.io", ["CephBlockPool"]],
-]);
+const STORE_SETTINGS: ReadonlyMap<string, readonly string[]> = new Map([["ceph.rook.io", ["CephBlockPool"]]]);
 
 export class PodConfiguration {
   readonly #manifests = new Map<string, Field>();

@@ -68,6 +68,8 @@ export interface CustomKinds {
   readonly isEvidence?: true;
   /** For the warning: what happens because the object is not simulated. It returns undefined if that changes nothing. */
   effectOf?(object: Field): string | undefined;
+  /** Set if `seatrial snapshot` asks for these `kinds` although they are not simulated, so that a verdict can name them. */
+  readonly isInSnapshot?: true;
   /** The paths below `spec` that a reduced copy keeps (reduce/kept-paths.ts). */
   readonly keptPaths?: readonly string[];
 }
@@ -77,6 +79,7 @@ export class KnownProducts {
   readonly operators: readonly Operator[];
   readonly operatorFields: OperatorFields;
   readonly meshes: KnownMeshes;
+  readonly customKinds: readonly CustomKinds[];
   /** Returns the part of an annotation's value that the simulation needs, or undefined if it is not read. */
   readonly reducedAnnotation: (key: string, text: string) => string | undefined;
   readonly reducers: readonly ObjectReducer[];
@@ -98,10 +101,8 @@ export class KnownProducts {
     this.ingressDialects = products.flatMap(({ ingressDialect }) => ingressDialect ?? []);
     this.globalServices = products.flatMap(({ globalServices }) => globalServices ?? []);
     this.bareMetalGroups = products.flatMap(({ bareMetalGroup }) => bareMetalGroup ?? []);
-    this.#kindsByGroup = Map.groupBy(
-      products.flatMap(({ kinds = [] }) => kinds),
-      ({ group }) => group,
-    );
+    this.customKinds = products.flatMap(({ kinds = [] }) => kinds);
+    this.#kindsByGroup = Map.groupBy(this.customKinds, ({ group }) => group);
   }
 
   /** `id` is the value of the annotation that marks the workloads which stand in for an operator's. */

@@ -1,6 +1,8 @@
 /** Finds the labels and annotations of Kueue that have no effect here, or that are in the wrong place. */
+
 import { LABEL_QUEUE_NAME } from "../api/kueue.ts";
 import type { Field } from "./field.ts";
+import type { KnownProducts } from "./products.ts";
 
 const NO_TOPOLOGY = "topology-aware scheduling is not modelled: the pods may be placed in any domain";
 
@@ -12,7 +14,11 @@ const POD_ANNOTATIONS: Readonly<Record<string, string>> = {
 };
 
 /** Returns each such field of the object, with its warning. */
-export function unmodelledQueueFields(object: Field, kind: string): [Field, string][] {
+export function unmodelledQueueFields(
+  object: Field,
+  kind: string,
+  products: KnownProducts,
+): [Field, string][] {
   // An object from a cluster has passed through Kueue, and its Workload holds its quota.
   if (object.in("metadata", "uid").present) return [];
   const job = kind === "CronJob" ? object.in("spec", "jobTemplate") : object;
@@ -23,7 +29,7 @@ export function unmodelledQueueFields(object: Field, kind: string): [Field, stri
   ]);
   const label = [object, pod].map(queueLabelOf).find(({ present }) => present);
   const isAdmitted = (kind === "Job" || kind === "CronJob") && queueLabelOf(job).present;
-  if (label !== undefined && !isAdmitted) found.push([label, labelWarning(kind)]);
+  if (label !== undefined && !isAdmitted) found.push([label, labelWarning(kind, products)]);
   return found.filter(([{ present }]) => present);
 }
 
@@ -31,11 +37,11 @@ function queueLabelOf(object: Field): Field {
   return object.in("metadata", "labels", LABEL_QUEUE_NAME);
 }
 
-function labelWarning(kind: string): string {
+function labelWarning(kind: string, { operators }: KnownProducts): string {
   const misplaced = "the Job starts without quota, because Kueue reads a Job's queue from";
   if (kind === "Job") return `${misplaced} metadata.labels`;
   if (kind === "CronJob") return `${misplaced} spec.jobTemplate.metadata.labels`;
-  if (kind === "JobSet")
-    return "Kueue admits a JobSet as a whole, but here each of its Jobs is admitted on its own";
+  if (operators.some((operator) => operator.kind === kind && operator.createsJobs))
+    return `Kueue admits a ${kind} as a whole, but here each of its Jobs is admitted on its own`;
   return `Kueue's admission of a ${kind} is not modelled: its pods start without quota`;
 }

@@ -23,16 +23,18 @@ export function modelledResources(products: KnownProducts): ApiResource[] {
   return [
     ...modelledKinds(products).map(({ kind, group }) => resourceOf(kind, group, false)),
     ...ofOperators,
-    ...named(),
+    ...named(products),
   ];
 }
 
 /** These are not simulated, but a verdict must say that the cluster has them. */
-function named(): ApiResource[] {
+function named({ customKinds }: KnownProducts): ApiResource[] {
   return [
     resourceOf("VerticalPodAutoscaler", "autoscaling.k8s.io", false),
     resourceOf("Queue", "scheduling.volcano.sh", false),
-    resourceOf("ScaledJob", "keda.sh", true),
+    ...customKinds.flatMap(({ group, kinds = [], isInSnapshot }) =>
+      isInSnapshot ? kinds.map((kind) => resourceOf(kind, group, true)) : [],
+    ),
   ];
 }
 

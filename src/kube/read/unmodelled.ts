@@ -51,9 +51,6 @@ const EFFECTS: Readonly<
   "eks.amazonaws.com": { IngressClassParams: targetTypeEffect },
   "eksctl.io": { ClusterConfig: eksctlEffect },
   "cluster.x-k8s.io": { MachineDeployment: NODE_GROUPS },
-  "keda.sh": {
-    ScaledJob: "its triggers create no Jobs",
-  },
   // These stand for what a copy in a results folder lacks.
   "seatrial.dev": {
     MissingSource:

@@ -418,7 +418,7 @@ export function webhookRoot(webhook: string, conditions: readonly ConditionRow[]
 
 /** Further pods would help too, but a quorum above the majority is what is unusual. */
 function fieldOfRaisedQuorum(root: Root, { object, facts }: CauseRow): BlamedField | undefined {
-  const isRaised = root.kind === "tooFewMembers" && facts?.storeTrait === "redisQuorum";
+  const isRaised = root.kind === "tooFewMembers" && facts?.storeTrait === "raisedQuorum";
   return isRaised ? { object, setting: "quorum" } : undefined;
 }
 

@@ -17,6 +17,7 @@ export const CASSANDRA: BuiltInProfile = {
   rank: 170,
   sources: ["https://cassandra.apache.org/doc/latest/cassandra/architecture/dynamo.html"],
   assumes: "requests use at least QUORUM, and a failure takes at most one of a row's three replicas",
+  assumedLayout: "has 3 replicas of each row, and its clients use QUORUM",
   procedures: CASSANDRA_PROCEDURES,
   settingRows: CASSANDRA_ROWS,
   workloads: [{ image: "(^|/)(cassandra|cass-management-api|scylla(db)?)$", signs: SIGNS }],

@@ -47,6 +47,8 @@ export const ELASTICSEARCH: BuiltInProfile = {
     "https://github.com/opensearch-project/OpenSearch: server/src/main/java/org/opensearch/cluster/coordination",
   ],
   assumes: "every shard keeps a copy, and every write involves every data node",
+  assumedLayout: "has a replica of every shard",
+  copiesOf: ({ holders, all }) => Math.min(holders, (all.count("number_of_replicas") ?? 1) + 1),
   procedures: ELASTICSEARCH_PROCEDURES,
   settingRows: ELASTICSEARCH_ROWS,
   peerProbe: {

@@ -5,5 +5,8 @@ export const DESCRIPTION: Description = {
   category: "operator",
   summary: "Jobs that start together, each in a topology domain of its own if the JobSet asks for that",
   names: /job.?set(?![a-z])/i,
+  details: [
+    "A JobSet's `dependsOn` and its success and failure policies are ignored. Its Jobs are [admitted](../concepts/batch.md) one by one, whereas Kueue admits the JobSet as a whole.",
+  ],
   sources: ["https://github.com/kubernetes-sigs/jobset: api/jobset/v1alpha2, pkg/webhooks"],
 };

@@ -13,6 +13,7 @@ export const JOB_SET: Operator = {
   rank: 200,
   assumes: "the Jobs of a JobSet start together, and finish or fail independently",
   hasFullTemplates: true,
+  createsJobs: true,
   fields: { other: ["replicatedJobs"] },
   expand({ name, metadata, spec }) {
     const exclusiveIn = (meta: Field): Field => meta.in("annotations", `alpha.${JOBSET}/exclusive-topology`);

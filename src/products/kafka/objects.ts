@@ -1,4 +1,7 @@
 import type { ProductObjects } from "../../kube/read/products.ts";
 import { STRIMZI_KAFKA } from "./strimzi.ts";
 
-export const OBJECTS: ProductObjects = { operators: [STRIMZI_KAFKA] };
+export const OBJECTS: ProductObjects = {
+  operators: [STRIMZI_KAFKA],
+  kinds: [{ group: "kafka.strimzi.io", kinds: ["KafkaUser"], isHarmless: true }],
+};

@@ -5,8 +5,8 @@
  */
 
 import type { BuiltInProfile } from "../../scenario/applications/built-in-profile.ts";
-import { PARTITION_MECHANISM, RACKS_ARE_ZONES } from "../../scenario/applications/partitions.ts";
 import { CHART_NAME, starts } from "../../scenario/applications/patterns.ts";
+import { PARTITION_MECHANISM, RACKS_ARE_ZONES } from "./partitions.ts";
 import { KAFKA_PROCEDURES } from "./procedures.ts";
 import { KAFKA_ROWS } from "./settings.ts";
 

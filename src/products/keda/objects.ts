@@ -1,4 +1,16 @@
 import type { ProductObjects } from "../../kube/read/products.ts";
 import { KEDA_SCALED_OBJECT } from "./operator.ts";
 
-export const OBJECTS: ProductObjects = { operators: [KEDA_SCALED_OBJECT] };
+export const OBJECTS: ProductObjects = {
+  operators: [KEDA_SCALED_OBJECT],
+  kinds: [
+    { group: "keda.sh", kinds: ["TriggerAuthentication", "ClusterTriggerAuthentication"], isHarmless: true },
+    {
+      group: "keda.sh",
+      kinds: ["ScaledJob"],
+      effectOf: () => "its triggers create no Jobs",
+      isInSnapshot: true,
+    },
+  ],
+  annotations: [{ keys: ["autoscaling.keda.sh/paused(-replicas)?"] }],
+};

@@ -16,6 +16,8 @@ export const KEDA_SCALED_OBJECT: Operator = {
     closed: {
       "triggers.metadata": "type value containerName",
     },
+    // The target of a trigger is a quantity.
+    values: { "metadata.value": /^[\d.]+(?:m|[kKMGT]i?)?$/ },
   },
   autoscalerLimits: { min: "minReplicaCount", max: "maxReplicaCount", scalesToZero: true },
   expand({ name, metadata, spec }, context) {

@@ -17,11 +17,13 @@ import { OBJECTS as linkerd } from "../linkerd/objects.ts";
 import { OBJECTS as metallb } from "../metallb/objects.ts";
 import { OBJECTS as minio } from "../minio/objects.ts";
 import { OBJECTS as mongodb } from "../mongodb/objects.ts";
+import { OBJECTS as nats } from "../nats/objects.ts";
 import { OBJECTS as nginx } from "../nginx/objects.ts";
 import { OBJECTS as patroni } from "../patroni/objects.ts";
 import { OBJECTS as prometheus } from "../prometheus/objects.ts";
 import { OBJECTS as rabbitmq } from "../rabbitmq/objects.ts";
 import { OBJECTS as redis } from "../redis/objects.ts";
+import { OBJECTS as vault } from "../vault/objects.ts";
 import { OBJECTS as zookeeper } from "../zookeeper/objects.ts";
 
 export const OBJECTS_BY_PRODUCT = {
@@ -43,10 +45,12 @@ export const OBJECTS_BY_PRODUCT = {
   metallb,
   minio,
   mongodb,
+  nats,
   nginx,
   patroni,
   prometheus,
   rabbitmq,
   redis,
+  vault,
   zookeeper,
 };

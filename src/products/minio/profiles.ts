@@ -19,6 +19,7 @@ export const MINIO: BuiltInProfile = {
     "https://github.com/minio/minio: cmd/erasure.go (defaultWQuorum), internal/config/storageclass (DefaultParityBlocks)",
   ],
   assumes: "stated or default parity; requests are writes",
+  adjustable: { quorum: "lowParity" },
   procedures: MINIO_PROCEDURES,
   settingRows: MINIO_ROWS,
   workloads: [

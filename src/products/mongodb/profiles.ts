@@ -36,6 +36,7 @@ export const MONGODB: BuiltInProfile = {
   ],
   // A former primary rolls back the writes that the new one lacks.
   rewinds: true,
+  adjustable: { arbiter: true },
   procedures: MONGODB_PROCEDURES,
   settingRows: MONGODB_ROWS,
   workloads: [

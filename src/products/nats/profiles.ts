@@ -16,6 +16,7 @@ export const NATS: BuiltInProfile = {
   rank: 200,
   sources: ["https://github.com/nats-io/nats-server: server/raft.go", "https://github.com/nats-io/k8s"],
   assumes: "its streams have a replica on every server",
+  assumedLayout: "replicates every stream",
   procedures: NATS_PROCEDURES,
   settingRows: NATS_ROWS,
   peerProbe: {

@@ -5,5 +5,6 @@ export const DESCRIPTION: Description = {
   category: "operator",
   summary: "The pods of Prometheus and Alertmanager",
   names: /alertmanager|monitoring\.coreos\.com/i,
+  details: ["The replicas work on their own, so any one pod serves."],
   sources: ["https://github.com/prometheus-operator/prometheus-operator"],
 };

@@ -1,4 +1,20 @@
 import type { ProductObjects } from "../../kube/read/products.ts";
 import { ALERTMANAGER, PROMETHEUS } from "./operator.ts";
 
-export const OBJECTS: ProductObjects = { operators: [PROMETHEUS, ALERTMANAGER] };
+export const OBJECTS: ProductObjects = {
+  operators: [PROMETHEUS, ALERTMANAGER],
+  kinds: [
+    {
+      group: "monitoring.coreos.com",
+      kinds: [
+        "ServiceMonitor",
+        "PodMonitor",
+        "PrometheusRule",
+        "Probe",
+        "ScrapeConfig",
+        "AlertmanagerConfig",
+      ],
+      isHarmless: true,
+    },
+  ],
+};

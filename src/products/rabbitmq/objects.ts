@@ -1,4 +1,15 @@
 import type { ProductObjects } from "../../kube/read/products.ts";
-import { RABBITMQ_CLUSTER } from "./operator.ts";
+import { NO_DEFAULT_SPREAD, RABBITMQ_CLUSTER } from "./operator.ts";
 
-export const OBJECTS: ProductObjects = { operators: [RABBITMQ_CLUSTER] };
+export const OBJECTS: ProductObjects = {
+  operators: [RABBITMQ_CLUSTER],
+  kinds: [
+    {
+      group: "rabbitmq.com",
+      kinds: ["Binding", "Exchange", "Permission", "User", "Vhost"],
+      isHarmless: true,
+    },
+    { group: "rabbitmq.com", kinds: ["Queue", "Policy"], holdsSettings: true },
+  ],
+  annotations: [{ keys: [NO_DEFAULT_SPREAD] }],
+};

@@ -16,7 +16,7 @@ import {
 import type { Operator } from "../../kube/read/operators/operator.ts";
 
 const DEFAULT_RESOURCES = { requests: { cpu: "1", memory: "2Gi" }, limits: { cpu: "2", memory: "2Gi" } };
-const NO_DEFAULT_SPREAD = "rabbitmq.com/disable-default-topology-spread-constraints";
+export const NO_DEFAULT_SPREAD = "rabbitmq.com/disable-default-topology-spread-constraints";
 
 export const RABBITMQ_CLUSTER: Operator = {
   group: "rabbitmq.com",
@@ -24,6 +24,11 @@ export const RABBITMQ_CLUSTER: Operator = {
   rank: 90,
   assumes:
     "RabbitMQ's pods stop at once in a drain, although their preStop hook waits until the quorum can spare them",
+  // The hook is in internal/resource/statefulset.go.
+  quorumHook: {
+    command: "await_online_quorum_plus_one",
+    labels: { "app.kubernetes.io/component": "rabbitmq", "app.kubernetes.io/part-of": "rabbitmq" },
+  },
   fields: { other: ["override"] },
   paths: () => ({ replicas: ["spec", "replicas"] }),
   afterScaling: "Existing quorum queues get a replica on a new node only when they are grown.",

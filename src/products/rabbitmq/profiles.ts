@@ -26,6 +26,7 @@ export const RABBITMQ: BuiltInProfile = {
     "https://github.com/rabbitmq/rabbitmq-website: raft.adaptive_failure_detector.poll_interval",
   ],
   assumes: "its queues are quorum queues",
+  assumedLayout: "has only quorum queues",
   procedures: RABBITMQ_PROCEDURES,
   settingRows: RABBITMQ_ROWS,
   peerProbe: BOOT_PROBE,

@@ -5,7 +5,7 @@ import { fix, worded } from "../../remedies/list/remedy.ts";
 export const ADVICE: ProductAdvice = {
   roots: {
     tooFewMembers: (root, { object, facts }) =>
-      facts.storeTrait === "redisQuorum"
+      facts.storeTrait === "raisedQuorum"
         ? worded(`lower min-replicas-to-write or the Sentinel quorum of ${object}, or add pods`, [
             fix("redisQuorum"),
             moreMembersFixes(root),

@@ -32,6 +32,8 @@ export const REDIS_CLUSTER: BuiltInProfile = {
   unchecked:
     "Redis Cluster assigns its masters and replicas at run time and ignores zones, so a shard or most masters can be in one zone",
   asyncOnly: true,
+  hasShardMasters: true,
+  copiesOf: ({ rule }) => Number(rule.configuration?.replicas ?? 1) + 1,
   procedures: [],
   settingRows: REDIS_CLUSTER_ROWS,
   workloads: [

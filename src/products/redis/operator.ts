@@ -22,7 +22,11 @@ export const REDIS_FAILOVER: Operator = {
   group: "databases.spotahome.com",
   kind: "RedisFailover",
   rank: 120,
-  fields: { other: ["redis sentinel customConfig"] },
+  fields: {
+    other: ["redis sentinel customConfig"],
+    // Only this line is read from the configuration.
+    values: { customConfig: /^down-after-milliseconds \d+$/ },
+  },
   paths: (workload) => section(["spec", workload.startsWith("rfs-") ? "sentinel" : "redis"]),
   expand({ name, metadata, spec }) {
     const downAfter = spec

@@ -19,6 +19,7 @@ export const REDIS_SENTINEL: BuiltInProfile = {
     "https://github.com/DandyDeveloper/charts: redis-ha",
   ],
   asyncOnly: true,
+  adjustable: { quorum: "raisedQuorum" },
   procedures: REDIS_SENTINEL_PROCEDURES,
   settingRows: REDIS_SENTINEL_ROWS,
   workloads: [

@@ -1,7 +1,8 @@
 /** The form of a profile in src/products/NAME/profiles.ts. It can have code, which a user's ApplicationProfile cannot. */
+import type { ApplicationModel } from "../../cluster/applications/rules/model.ts";
 import type { Profile } from "./mechanism.ts";
 import type { PeerProbe } from "./settings/ordered-start.ts";
-import type { SettingRow } from "./settings/row.ts";
+import type { SettingRow, Store } from "./settings/row.ts";
 
 export type BuiltInProfile = Profile & {
   /** Detection tries the profiles in ascending rank, so a special form of a product comes before the general one. */
@@ -10,4 +11,12 @@ export type BuiltInProfile = Profile & {
   readonly settingRows?: readonly SettingRow[];
   /** Set if some probes need other members, so that pods which start in order can wait for each other. */
   readonly peerProbe?: PeerProbe;
+  /** Returns how many pods have each write. Without it, all pods with data do, or three if the rule is `sharded`. */
+  readonly copiesOf?: (store: Store) => number;
+  /** Set if each shard has a master of its own, and only the masters vote. Its mechanism must then derive `shards`. */
+  readonly hasShardMasters?: true;
+  /** What it assumes about the settings that clients choose at run time, as a phrase that follows the store's name. */
+  readonly assumedLayout?: string;
+  /** What its users can change when an outage has a cause that is typical of the product. */
+  readonly adjustable?: ApplicationModel["adjustable"];
 };

@@ -27,6 +27,7 @@ import { type FoundApplications, workloadsMatching } from "./find.ts";
 import { type Derived, exactly, kindOfValue } from "./mechanism.ts";
 import { partitionsOf } from "./partitions.ts";
 import { proceduresOf } from "./procedure-table.ts";
+import { BUILT_IN_PROFILES, builtInProfile } from "./registry.ts";
 import type { ResolvedServices } from "./services.ts";
 import { shardLayout } from "./shard-layout.ts";
 import { hasImage, keyOfAny, type Workload } from "./workloads.ts";
@@ -88,6 +89,7 @@ export function compileApplications(
     const asyncSettings = simulated.flatMap(({ setting, overriddenBy }) =>
       overriddenBy === "replication" && settings.replication?.mode === "async" ? setting : [],
     );
+    const { adjustable } = builtInProfile(profile?.name) ?? {};
     const model: ApplicationModel = {
       name: (members.find(({ role }) => ROLES[role].canLead) ?? members[0])?.workload.subject ?? "",
       ...(profile === undefined ? {} : { profile: profile.name }),
@@ -130,6 +132,7 @@ export function compileApplications(
       ...(asyncSettings.length > 0 && { asyncSettings }),
       ...(unreplicatedUs > 0 && { unreplicatedUs }),
       reportsData: serves === "primary" || shards !== undefined,
+      ...(adjustable && { adjustable }),
       ...(profile?.asyncOnly === true && { isAsyncOnly: true }),
       ...((derived.rewinds ?? profile?.rewinds) === true && { rewindsAfterFailover: true }),
       ...(profile?.procedures && { procedures: proceduresOf(profile, settings, derived.rewinds) }),
@@ -280,9 +283,16 @@ function checkReplication(
 
 function checkConfiguration({ own, profile, place }: FoundApplication, problems: Problems): void {
   const settings = profile?.mechanism?.settings;
-  for (const key of ["rackLabel", "topics"] as const)
-    if (own[key] !== undefined && settings?.["broker.rack"] === undefined)
-      addProblem(place, [key], { message: `expected ${key} only with a profile of Kafka` }, problems);
+  for (const key of ["rackLabel", "topics"] as const) {
+    if (own[key] === undefined || profile?.mechanism?.hasPartitions) continue;
+    const example = BUILT_IN_PROFILES.find(({ mechanism }) => mechanism?.hasPartitions);
+    addProblem(
+      place,
+      [key],
+      { message: `expected ${key} only with a profile of ${example?.title}` },
+      problems,
+    );
+  }
   if (own.configuration === undefined) return;
   if (settings === undefined) {
     const message =

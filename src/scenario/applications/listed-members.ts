@@ -2,6 +2,10 @@
 
 import type { BuiltInProfile } from "./built-in-profile.ts";
 import { LISTS_ITS_MEMBERS } from "./peers.ts";
+import { anySign } from "./signs.ts";
+
+/** These list each other too, but their replicas work on their own. */
+const INDEPENDENT = anySign(({ store }) => store?.hasIndependentReplicas && store.images);
 
 export const LISTED_MEMBERS: BuiltInProfile = {
   name: "listed-members",
@@ -14,7 +18,7 @@ export const LISTED_MEMBERS: BuiltInProfile = {
     {
       image: ".",
       when: [`^${LISTS_ITS_MEMBERS}$`],
-      unless: ["^container \\S+ \\S*\\b(prometheus|alertmanager|memcached)([:@ ]|$)"],
+      unless: [`^container \\S+ \\S*\\b${INDEPENDENT}([:@ ]|$)`],
     },
   ],
   rule: { serves: "majority", detection: { uniform: { min: "1s", max: "2s" } }, promotion: "50ms" },

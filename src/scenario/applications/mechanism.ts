@@ -19,6 +19,8 @@ export type Profile = ApplicationProfile & { readonly mechanism?: Mechanism } & 
 export interface Mechanism {
   readonly settings: Readonly<Record<string, OwnSetting>>;
   derive(configuration: Configuration, installation: Installation): Derived;
+  /** Set if it derives `partitions`. Only then may a rule have `topics` and `rackLabel`. */
+  readonly hasPartitions?: true;
   /** Reads what `settings` cannot express from the configuration of the workloads. */
   read?(text: string): ApplicationSettings;
 }

@@ -19,6 +19,13 @@ export function builtInProfile(name: string | undefined): BuiltInProfile | undef
   return BUILT_IN_PROFILES.find((profile) => profile.name === name);
 }
 
+/** For the messages about what a store with a master for each shard cannot do. */
+export function titlesWithShardMasters(): string {
+  return BUILT_IN_PROFILES.flatMap(({ title, hasShardMasters }) => (hasShardMasters ? title : [])).join(
+    " or ",
+  );
+}
+
 /** Returns the profiles in the files of `spec.applications.profiles`, followed by the built-in ones. */
 export function loadProfiles(
   paths: readonly string[],

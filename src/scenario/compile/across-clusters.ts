@@ -1,4 +1,5 @@
 /** Decides what each cluster runs of an application, and compiles `acrossClusters` of `spec.data`. */
+
 import { present } from "../../base/assert.ts";
 import { qualifiedName, withNamespace } from "../../base/metrics/subject.ts";
 import { formatDuration } from "../../base/units/time.ts";
@@ -9,6 +10,7 @@ import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.ts";
 import { clusterNames } from "../../topology/topology.ts";
 import { compileApplications } from "../applications/compile.ts";
 import type { FoundApplications } from "../applications/find.ts";
+import { titlesWithShardMasters } from "../applications/registry.ts";
 import { addAssumption, KEY } from "../assumptions.ts";
 import { isStandby, resourcesOf, standbyLags } from "../evidence/standbys.ts";
 import { withTimer } from "../evidence/timers.ts";
@@ -138,7 +140,9 @@ function checkMode(
 ): void {
   const refuse = (message: string): void => addProblem(at, ["mode"], { message, value: mode }, problems);
   if (shards !== undefined && mode !== "independent")
-    refuse("expected independent, because nothing promotes the shards of Redis Cluster in another cluster");
+    refuse(
+      `expected independent, because nothing promotes the shards of ${titlesWithShardMasters()} in another cluster`,
+    );
   else if (mode === "sync" && (serves === "quorum" || isAsyncOnly))
     refuse("expected another mode, because this application cannot wait for a standby cluster");
 }

@@ -1,4 +1,5 @@
 /** Resolves the stores that failures of the kind `dataDamage` name, and refuses those whose restore is not simulated. */
+
 import { hasTrait } from "../../base/failures/failure-kinds.ts";
 import { qualifiedName } from "../../base/metrics/subject.ts";
 import { type ApplicationModel, canBeRestored, hasOneCopy } from "../../cluster/applications/rules/model.ts";
@@ -6,6 +7,7 @@ import { storeOf, storeRulesOf } from "../../cluster/applications/rules/places.t
 import { restoresAllMembers } from "../../cluster/applications/rules/procedures.ts";
 import type { Problems } from "../../kube/read/problems.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { titlesWithShardMasters } from "../applications/registry.ts";
 import { addAssumption, KEY } from "../assumptions.ts";
 import { fullReference } from "../scalars.ts";
 import type { ScenarioSpec } from "../schema/scenario.ts";
@@ -66,7 +68,9 @@ export function resolveDamagedStore(
     return undefined;
   }
   if (store.shards !== undefined)
-    return refuse("an application without shards, because no step restores those of Redis Cluster");
+    return refuse(
+      `an application without shards, because no step restores those of ${titlesWithShardMasters()}`,
+    );
   if (store.isCache && !canBeRestored(store.recovery))
     return refuse(
       "a store that is not a cache, or a cache with a backup, because any other cache is emptied rather than restored",

@@ -18,6 +18,7 @@ import { hasPromotableReplica } from "../../cluster/applications/rules/recovery-
 import { Problems } from "../../kube/read/problems.ts";
 import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
 import { clusterOfCentre, linkBetween, type Topology } from "../../topology/topology.ts";
+import { titlesWithShardMasters } from "../applications/registry.ts";
 import { addAssumption, KEY } from "../assumptions.ts";
 import { fullReference } from "../scalars.ts";
 import type { ScenarioSpec } from "../schema/scenario.ts";
@@ -213,7 +214,7 @@ export function unmetNeed(
 ): string | undefined {
   const { serves, shards, members, replication, recovery, acrossClusters } = application;
   if (shards !== undefined)
-    return "an application without shards, because no step acts on those of Redis Cluster";
+    return `an application without shards, because no step acts on those of ${titlesWithShardMasters()}`;
   const fixed = members.find(({ role }) => role === "replica");
   const remedy = fixed ? `; give ${fixed.workload} the role nonVoting in a rule of spec.applications` : "";
   const lacksReplica = hasPromotableReplica(application)

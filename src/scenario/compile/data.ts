@@ -13,6 +13,7 @@ import type { Model } from "../../cluster/model/model.ts";
 import type { Problems } from "../../kube/read/problems.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
 import { linkBetween, type Topology } from "../../topology/topology.ts";
+import { titlesWithShardMasters } from "../applications/registry.ts";
 import { storesWithObjective } from "../applications/single-stores.ts";
 import { addAssumption, KEY } from "../assumptions.ts";
 import { APPLICATION_DEFAULTS } from "../defaults.ts";
@@ -168,7 +169,7 @@ function recoveryOf(
   const field = (["size", "backup", "delayedReplica"] as const).find((key) => item[key] !== undefined);
   if (field === undefined) return undefined;
   if (of === "etcd" || copies !== undefined || owner?.shards !== undefined) {
-    const message = `expected ${field} only for an application, and not for etcd, copies or the shards of Redis Cluster`;
+    const message = `expected ${field} only for an application, and not for etcd, copies or the shards of ${titlesWithShardMasters()}`;
     addProblem(at, [field], { message }, problems);
     return undefined;
   }

@@ -25,6 +25,7 @@ import { TAINT_UNREACHABLE } from "../../kube/api/well-known.ts";
 import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
 import { hasRoute } from "../../topology/routing.ts";
 import { meanFailoverUs } from "../applications/describe.ts";
+import { builtInProfile } from "../applications/registry.ts";
 import {
   API_SERVER_DEFAULTS,
   APPLICATION_DEFAULTS,
@@ -220,17 +221,10 @@ function failoverDefaults({ applications = [], failures }: Model): Default[] {
   });
 }
 
-/** What these profiles assume about settings that clients can choose at run time, outside the manifests. */
-const LAYOUTS: ReadonlyMap<string | undefined, string> = new Map([
-  ["rabbitmq", "has only quorum queues"],
-  ["nats", "replicates every stream"],
-  ["cassandra", "has 3 replicas of each row, and its clients use QUORUM"],
-  ["elasticsearch", "has a replica of every shard"],
-]);
-
+/** Clients can choose these settings at run time, outside the manifests. */
 function layoutDefaults({ applications = [], storeRisks = [] }: Model): Default[] {
   return applications.flatMap(({ name, profile, members, quorum }): Default | [] => {
-    const layout = quorum === undefined ? LAYOUTS.get(profile) : undefined;
+    const layout = quorum === undefined ? builtInProfile(profile)?.assumedLayout : undefined;
     const hasKnownRisk = storeRisks.some(({ of, after }) => of === name && after === "podLoss");
     if (layout === undefined || hasKnownRisk) return [];
     return {

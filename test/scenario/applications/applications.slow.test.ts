@@ -56,6 +56,10 @@ describe("detection", () => {
       rank: _rank,
       settingRows: _settingRows,
       peerProbe: _peerProbe,
+      copiesOf: _copiesOf,
+      hasShardMasters: _hasShardMasters,
+      assumedLayout: _assumedLayout,
+      adjustable: _adjustable,
       ...spec
     } of BUILT_IN_PROFILES) {
       applicationProfile.parse({

@@ -110,6 +110,13 @@ export interface ApplicationModel {
   readonly isCache?: true;
   /** For Kafka: its partitions decide what a write waits for, and not its quorum. */
   readonly partitions?: PartitionModel;
+  /** The choices of its users that the advice about an outage can name. The simulation does not read it. */
+  readonly adjustable?: {
+    /** What has made a quorum larger than the majority: a low parity of its erasure code, or a setting for the quorum. */
+    readonly quorum?: "lowParity" | "raisedQuorum";
+    /** Set if a member that holds data can take the place of an arbiter. */
+    readonly arbiter?: true;
+  };
   /** Set if it cannot replicate synchronously. The simulation does not read it. */
   readonly isAsyncOnly?: true;
   /** Set if a former primary undoes its own writes after an automatic failover. `recovery.rewinds` overrides it. */

@@ -23,6 +23,13 @@ export interface Operator {
   readonly assumes?: string;
   /** Whether its pod templates are complete, so that the API server's validation applies to them unchanged. */
   readonly hasFullTemplates?: true;
+  /** Set if it creates Jobs. Kueue admits these together, whereas the simulation admits each on its own. */
+  readonly createsJobs?: true;
+  /**
+   * Set if the preStop hook of its pods waits until the quorum can spare them, which the simulation lacks. A snapshot keeps
+   * no commands, so such pods are also known by their labels.
+   */
+  readonly quorumHook?: { readonly command: string; readonly labels: Readonly<Record<string, string>> };
   /** The fields that `expand` reads and a reduced copy must keep, besides those in reduce/allowed-fields.ts. */
   readonly fields?: {
     /** Lines of names, separated by spaces, of the fields that hold text. */
@@ -31,6 +38,8 @@ export interface Operator {
     readonly other?: readonly string[];
     /** For free-form configuration, the settings that are read. */
     readonly closed?: Readonly<Record<string, string>>;
+    /** For a `key` or a `parent.key` that can hold any text, the values that are read. All others are dropped. */
+    readonly values?: Readonly<Record<string, RegExp>>;
   };
   /** Returns the fields that a fix may edit for a workload of the resource `name`. Without it, a fix edits none. */
   paths?(workload: string, name: string, resource: Mapping): FieldPaths;

@@ -157,6 +157,8 @@ export interface OperatorFields {
   readonly other: ReadonlySet<string>;
   /** The free-form configuration in a custom resource or an operator's ConfigMap, and the settings that are read. */
   readonly closed: ReadonlyMap<string, ReadonlySet<string>>;
+  /** The values that are read, by `key` or `parent.key`. */
+  readonly values: ReadonlyMap<string, RegExp>;
 }
 
 export function operatorFields(operators: readonly Operator[]): OperatorFields {
@@ -168,5 +170,6 @@ export function operatorFields(operators: readonly Operator[]): OperatorFields {
       ...operators.flatMap(({ fields }) => fields?.other ?? []),
     ),
     closed: closed(...operators.map(({ fields }) => fields?.closed ?? {})),
+    values: new Map(operators.flatMap(({ fields }) => Object.entries(fields?.values ?? {}))),
   };
 }

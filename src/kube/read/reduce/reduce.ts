@@ -195,9 +195,7 @@ function placeholderFor(value: unknown, { parent }: Place): unknown {
 /** No schema limits a custom resource, so any of its fields may hold a connection string or a whole file. */
 function isOperatorText(text: string, { parent, key, products }: Place): boolean {
   if (/^(?:true|false|on|off|quorum)$/.test(text)) return true;
-  // The one line that is read from the configuration of a RedisFailover.
-  if (key === "customConfig") return /^down-after-milliseconds \d+$/.test(text);
-  // The target of a KEDA trigger is a quantity.
-  if (parent === "metadata" && key === "value") return /^[\d.]+(?:m|[kKMGT]i?)?$/.test(text);
-  return !products.operatorFields.other.has(key) && !/[\s=]|:\/\//.test(text.replaceAll(", ", ","));
+  const { values, other } = products.operatorFields;
+  const pattern = values.get(`${parent}.${key}`) ?? values.get(key);
+  return pattern?.test(text) ?? (!other.has(key) && !/[\s=]|:\/\//.test(text.replaceAll(", ", ",")));
 }

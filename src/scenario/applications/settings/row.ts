@@ -7,6 +7,7 @@ import { ROLES, type Role } from "../../../cluster/applications/rules/model.ts";
 import type { Field } from "../../../kube/read/field.ts";
 import { APPLICATION_DEFAULTS } from "../../defaults.ts";
 import type { ApplicationSettings, RiskInput } from "../../schema/applications.ts";
+import type { BuiltInProfile } from "../built-in-profile.ts";
 import { topicsIn } from "../partitions.ts";
 import type { Workload } from "../workloads.ts";
 import type { Connection, SettingsText } from "./reader.ts";
@@ -34,7 +35,8 @@ export interface SettingDoubt extends RiskInput {
 }
 
 export interface Store {
-  readonly profile?: string | undefined;
+  /** A user's profile with the name of a built-in one has that one's traits. */
+  readonly profile?: BuiltInProfile | undefined;
   readonly members: readonly {
     readonly workload: Workload;
     readonly role: Role;
@@ -76,8 +78,8 @@ export function mayStop(store: Store, finding: Finding): Finding {
 export function tolerating({ profile, rule, stated, members }: Store, tolerates: number) {
   const hasQuorum = rule.serves !== "primary" || (rule.election ?? "members") === "members";
   const isCounted = members.every(({ role }) => ROLES[role].votes || !ROLES[role].holdsData);
-  // A quorum of all pods would take the place of Redis Cluster's shards.
-  const isFree = profile !== "redis-cluster" && stated.quorum === undefined;
+  // A quorum of all pods would take the place of the masters' majority.
+  const isFree = !profile?.hasShardMasters && stated.quorum === undefined;
   return hasQuorum && isCounted && isFree ? { tolerates } : undefined;
 }
 
@@ -109,11 +111,11 @@ export function unflushed(setting: string, store: Store): Finding {
 }
 
 /** Returns how many pods have each write. */
-export function copiesOf({ profile, holders, all, rule }: Store): number {
+export function copiesOf(store: Store): number {
+  const { profile, holders, rule } = store;
   const { sharded, configuration = {} } = rule;
   if (rule.topics !== undefined) return Math.min(...topicsIn(rule, holders).map(({ factor }) => factor));
-  if (profile === "elasticsearch") return Math.min(holders, (all.count("number_of_replicas") ?? 1) + 1);
-  if (profile === "redis-cluster") return Number(configuration.replicas ?? 1) + 1;
+  if (profile?.copiesOf) return profile.copiesOf(store);
   const factor = Number(configuration["default.replication.factor"]) || (sharded ? 3 : holders);
   return Math.min(holders, factor);
 }

@@ -77,13 +77,14 @@ function applied(
   members: Members,
   base: ApplicationSettings,
   stated: ApplicationSettings,
-  profile?: string,
+  profileName?: string,
   facts?: Facts,
 ): AppliedSettings {
   let settings = base;
   const store = rows.length === 0 ? undefined : storeOf(members, base);
   const given = base.risks ?? [];
   if (store === undefined) return { settings, simulated: [], assumedSafe: [], risks: given };
+  const profile = builtInProfile(profileName);
   const simulated: AppliedSettings["simulated"][number][] = [];
   const assumedSafe: RiskInput[] = [];
   const risks: SettingDoubt[] = [...given];

@@ -1,7 +1,7 @@
 /** Tests the state that Patroni keeps beside its lock. The primary starts in a, and its nearest replica is in b. */
 import { describe, expect, it } from "vitest";
-import { compiledOf } from "../scenarios.ts";
-import { DB, runUnpaired, scenarioText, service, workload } from "./harness.ts";
+import { DB, runUnpaired, scenarioText, service, workload } from "../../cluster/applications/harness.ts";
+import { compiledOf } from "../../cluster/scenarios.ts";
 
 const ZONES = ["a", "b", "c"];
 const IN_ETCD = { configuration: { lockInEtcd: true } };

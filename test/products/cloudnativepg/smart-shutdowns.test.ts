@@ -3,9 +3,9 @@ import { describe, expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.ts";
 import { mean } from "../../../src/engine/variates.ts";
 import { summaryOf } from "../../../src/report/summary/summary.ts";
+import { DB, run, scenarioText, service, workload } from "../../cluster/applications/harness.ts";
+import { compiledOf } from "../../cluster/scenarios.ts";
 import { inputOf } from "../../report/hand-made-runs.ts";
-import { compiledOf } from "../scenarios.ts";
-import { DB, run, scenarioText, service, workload } from "./harness.ts";
 
 describe("a Cluster resource", () => {
   function secondsOf(spec: object, version = "1.28.0") {

@@ -4,9 +4,9 @@ import { topicsOf } from "../../../src/cluster/applications/rules/model.ts";
 import { partitionAdvice } from "../../../src/remedies/list/partitions.ts";
 import { compile } from "../../../src/scenario/compile/compile.ts";
 import { parseScenario } from "../../../src/scenario/scenario.ts";
+import { DB, run, runUnpaired, scenarioText, service, workload } from "../../cluster/applications/harness.ts";
+import { compiledOf } from "../../cluster/scenarios.ts";
 import { strimzi } from "../../scenario/applications/stores.ts";
-import { compiledOf } from "../scenarios.ts";
-import { DB, run, runUnpaired, scenarioText, service, workload } from "./harness.ts";
 
 const ZONE = "topology.kubernetes.io/zone";
 const CONTROLLER = "statefulset/default/controller";
