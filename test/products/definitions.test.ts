@@ -32,6 +32,16 @@ describe("the products", () => {
     expect([...text.intersection(other)]).toEqual([]);
   });
 
+  it("say once which Secrets a kind creates, and how it names its store", () => {
+    expect(repeated(PRODUCTS.flatMap(({ objects }) => Object.keys(objects.createdSecrets ?? {})))).toEqual(
+      [],
+    );
+    const referring = KNOWN_PRODUCTS.storeReferences.flatMap(({ group, kinds }) =>
+      kinds.map((kind) => `${kind}.${group}`),
+    );
+    expect(repeated(referring)).toEqual([]);
+  });
+
   it("name their sources", () => {
     expect(PRODUCTS.filter((product) => sourcesOf(product).length === 0).map(({ name }) => name)).toEqual([]);
   });

@@ -1,10 +1,13 @@
 /** Generates the list of the products, and the page of each product from the files in its folder. */
+
 import type { CustomKinds, ProductObjects } from "../../src/kube/read/products.ts";
 import type { Description } from "../../src/products/description.ts";
 import { DESCRIPTION_BY_PRODUCT } from "../../src/products/lists/description.ts";
 import { OBJECTS_BY_PRODUCT } from "../../src/products/lists/objects.ts";
 import { PROFILES_BY_PRODUCT } from "../../src/products/lists/profiles.ts";
+import { SIGNS_BY_PRODUCT } from "../../src/products/lists/signs.ts";
 import type { BuiltInProfile } from "../../src/scenario/applications/built-in-profile.ts";
+import type { Signs } from "../../src/scenario/applications/signs.ts";
 import { code, escaped, markdownTable, paragraph } from "./markdown.ts";
 import { procedureTable, sourceText } from "./procedures.ts";
 
@@ -16,6 +19,7 @@ export interface Product extends Description {
 }
 
 const OBJECTS: Readonly<Record<string, ProductObjects>> = OBJECTS_BY_PRODUCT;
+const SIGNS: Readonly<Record<string, Signs>> = SIGNS_BY_PRODUCT;
 const PROFILES: Readonly<Record<string, readonly BuiltInProfile[]>> = PROFILES_BY_PRODUCT;
 
 export const PRODUCTS: readonly Product[] = Object.entries(DESCRIPTION_BY_PRODUCT).map(
@@ -48,6 +52,7 @@ export function productPage(product: Product): string {
     ...sidecarBlocks(objects),
     ...objectBlocks(objects),
     ...profiles.flatMap(profileBlocks),
+    ...signBlocks(SIGNS[name] ?? {}),
     "## Sources",
     sourcesOf(product)
       .map((source) => `- ${sourceText(source)}`)
@@ -55,6 +60,23 @@ export function productPage(product: Product): string {
     `Its [folder](../../src/products/${name}) has the details, and says which timers are estimates. See also\n[all products](../reference/built-in-models.md#products).`,
   ];
   return `${blocks.map((block) => block.trimEnd()).join("\n\n")}\n`;
+}
+
+function signBlocks({ store, addresses, profiles = [] }: Signs): string[] {
+  const signs: (readonly [string, readonly (string | number)[] | undefined])[] = [
+    ["The image of a pod with data", store?.images],
+    ["The port of a pod with data", store?.ports],
+    ["The data directory", store?.dataDirectories],
+    ["The scheme of an address", addresses?.schemes],
+    ...profiles.map(
+      ({ name, words }) =>
+        [`A word in a table of services that gives the profile ${code(name)}`, words] as const,
+    ),
+  ];
+  const rows = signs.flatMap(([sign, values]) =>
+    values ? [[sign, values.map((value) => code(String(value))).join(", ")]] : [],
+  );
+  return rows.length === 0 ? [] : ["## Names that are recognised", markdownTable(["Sign", "Values"], rows)];
 }
 
 function sidecarBlocks({ mesh }: ProductObjects): string[] {

@@ -39,6 +39,10 @@ export interface ProductObjects {
   readonly globalServices?: GlobalServices;
   /** An API group whose objects suggest that the cluster has no cloud provider. */
   readonly bareMetalGroup?: string;
+  /** A resource that names a store which the manifests lack gets a warning. */
+  readonly storeReferences?: readonly StoreReference[];
+  /** By the kind of a resource: the names of the Secrets that its controller creates, which the manifests need not have. */
+  readonly createdSecrets?: Readonly<Record<string, CreatedSecrets>>;
 }
 
 /** Says what a reduced copy keeps of the objects that configure a product. They can be of any kind, such as a ConfigMap. */
@@ -74,6 +78,21 @@ export interface CustomKinds {
   readonly keptPaths?: readonly string[];
 }
 
+/** Says how some kinds of one API group name the store that they belong to. */
+export interface StoreReference {
+  readonly group: string;
+  readonly kinds: readonly string[];
+  /** Those of `kinds` that become a Deployment of their name, which cannot serve without the store. The others then only have no effect. */
+  readonly proxyKinds?: readonly string[];
+  /** The field of `spec` with the `name` of the store, and perhaps its `namespace`. */
+  readonly field: string;
+  readonly storeKind: string;
+  /** What the store's Service adds to its name. A snapshot can have the Service without the resource. */
+  readonly serviceSuffix: string;
+}
+
+export type CreatedSecrets = (resource: Field, name: string) => string[];
+
 export class KnownProducts {
   /** In the order in which their resources are expanded. */
   readonly operators: readonly Operator[];
@@ -87,6 +106,8 @@ export class KnownProducts {
   readonly ingressDialects: readonly IngressDialect[];
   readonly globalServices: readonly GlobalServices[];
   readonly bareMetalGroups: readonly string[];
+  readonly storeReferences: readonly StoreReference[];
+  readonly createdSecrets: Readonly<Record<string, CreatedSecrets>>;
   readonly #kindsByGroup: ReadonlyMap<string, readonly CustomKinds[]>;
   readonly #plainSettings: readonly RegExp[];
 
@@ -103,6 +124,10 @@ export class KnownProducts {
     this.bareMetalGroups = products.flatMap(({ bareMetalGroup }) => bareMetalGroup ?? []);
     this.customKinds = products.flatMap(({ kinds = [] }) => kinds);
     this.#kindsByGroup = Map.groupBy(this.customKinds, ({ group }) => group);
+    this.storeReferences = products.flatMap(({ storeReferences = [] }) => storeReferences);
+    this.createdSecrets = Object.fromEntries(
+      products.flatMap(({ createdSecrets = {} }) => Object.entries(createdSecrets)),
+    );
   }
 
   /** `id` is the value of the annotation that marks the workloads which stand in for an operator's. */

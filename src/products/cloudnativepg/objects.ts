@@ -49,6 +49,21 @@ export const OBJECTS: ProductObjects = {
     },
   ],
   annotations: [{ keys: ["cnpg.io/(hibernation|reconciliationLoop|skipWalArchiving)"] }],
+  storeReferences: [
+    {
+      group: GROUP,
+      kinds: ["ScheduledBackup", "Backup", "Database", "Pooler"],
+      proxyKinds: ["Pooler"],
+      field: "cluster",
+      storeKind: "Cluster",
+      serviceSuffix: "-rw",
+    },
+  ],
+  createdSecrets: {
+    // The names are in "Connecting from an application" and "Certificates" of its manual.
+    Cluster: (_, name) =>
+      ["app", "superuser", "ca", "server", "replication"].map((suffix) => `${name}-${suffix}`),
+  },
 };
 
 /** An ObjectStore creates no pods, but sizes the sidecar that the Barman Cloud plugin adds to those of a Cluster. */

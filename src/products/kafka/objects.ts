@@ -4,4 +4,5 @@ import { STRIMZI_KAFKA } from "./strimzi.ts";
 export const OBJECTS: ProductObjects = {
   operators: [STRIMZI_KAFKA],
   kinds: [{ group: "kafka.strimzi.io", kinds: ["KafkaUser"], isHarmless: true }],
+  createdSecrets: { KafkaUser: (_, name) => [name] },
 };

@@ -12,4 +12,13 @@ export const OBJECTS: ProductObjects = {
     { group: "rabbitmq.com", kinds: ["Queue", "Policy"], holdsSettings: true },
   ],
   annotations: [{ keys: [NO_DEFAULT_SPREAD] }],
+  storeReferences: [
+    {
+      group: "rabbitmq.com",
+      kinds: ["Queue", "Policy", "Vhost", "Exchange", "Binding", "User", "Permission"],
+      field: "rabbitmqClusterReference",
+      storeKind: "RabbitmqCluster",
+      serviceSuffix: "",
+    },
+  ],
 };

@@ -30,6 +30,8 @@ export interface Signs {
   readonly profiles?: readonly ProfileSigns[];
   /** Set if it only observes the applications, so that these keep serving without it. */
   readonly monitoring?: MonitoringSigns;
+  /** Set if pods get their secrets from it when they start. */
+  readonly secretServer?: SecretServerSigns;
   /** Set if it scales workloads: the words with which a table of services says so. */
   readonly autoscalers?: readonly string[];
 }
@@ -89,6 +91,16 @@ export interface MonitoringSigns {
   readonly watchers?: readonly string[];
   /** Its Helm charts that serve no request of an application, and that place, start or change no pod. */
   readonly charts?: readonly string[];
+}
+
+/** An address is "" if the manifests leave it to the default. The workloads with the server's image are then meant. */
+export interface SecretServerSigns {
+  /** Matches the whole name of the server's image, with its registry and tag. */
+  readonly image: RegExp;
+  /** The `provider` of a SecretProviderClass that reads from it, and the key of `parameters` with its address. */
+  readonly provider: { readonly name: string; readonly addressParameter: string };
+  /** Returns the address for which an injected init container waits, or undefined if the pod's annotations ask for none. */
+  injectedAddress(annotations: Readonly<Record<string, string>>): string | undefined;
 }
 
 export const ALL_SIGNS: readonly Signs[] = [...Object.values(SIGNS_BY_PRODUCT), ...OTHER_STORES];

@@ -1,4 +1,5 @@
 /** Finds the add-ons in the cluster that a workload's pods need in order to start, or to read their files. */
+
 import { nameText } from "../../base/words.ts";
 import type { HiddenDependency } from "../../cluster/model/dependencies.ts";
 import type { ClaimSpec } from "../../kube/api/storage.ts";
@@ -6,14 +7,11 @@ import type { WorkloadObject } from "../../kube/api/workloads.ts";
 import { itemsOf } from "../../kube/read/api-rules/rule.ts";
 import type { Field } from "../../kube/read/field.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { ALL_SIGNS, type SecretServerSigns } from "../applications/signs.ts";
 import { dependenciesOn, type Evidence, type Host, podsHost } from "./hosts.ts";
 import { runs } from "./infer-calls.ts";
 import { manifestsOf, nameIn, textIn } from "./manifests.ts";
 import { nameOf } from "./service-graph.ts";
-
-const VAULT = "vault.hashicorp.com/";
-/** The injector reads its flags with Go's strconv.ParseBool. */
-const TRUE = /^(?:1|t|true)$/i;
 
 export function registries({ graph, resolve }: Evidence): HiddenDependency[] {
   return graph.running.flatMap((workload) => {
@@ -30,31 +28,32 @@ export function registries({ graph, resolve }: Evidence): HiddenDependency[] {
   });
 }
 
-/** Vault's injected init container, and the mount of a Secrets Store CSI volume, wait until the server answers. */
+/** An injected init container, and the mount of a Secrets Store CSI volume, wait until the server answers. */
 export function secretStores(evidence: Evidence): HiddenDependency[] {
+  return ALL_SIGNS.flatMap(({ secretServer }) => (secretServer ? usersOf(secretServer, evidence) : []));
+}
+
+function usersOf(
+  { image, provider, injectedAddress }: SecretServerSigns,
+  evidence: Evidence,
+): HiddenDependency[] {
   const { graph, rawManifests, resolve } = evidence;
-  const servers = podsHost(
-    graph.running
-      .filter((one) => runs(one, /(?:^|\/)(?:vault(?:-enterprise)?|openbao)(?:[:@]|$)/))
-      .map(subjectOf),
-  );
-  const serverAt = (address = ""): Host[] => (address === "" ? servers : resolve(address));
+  const servers = podsHost(graph.running.filter((workload) => runs(workload, image)).map(subjectOf));
+  const serverAt = (address: string): Host[] => (address === "" ? servers : resolve(address));
   const classes = manifestsOf(rawManifests, "SecretProviderClass").filter(
-    (one) => textIn(one, "spec", "provider") === "vault",
+    (manifest) => textIn(manifest, "spec", "provider") === provider.name,
   );
   return graph.running.flatMap((workload) => {
-    const setting = (key: string) => workload.template.annotations[`${VAULT}${key}`];
-    const isInjected =
-      TRUE.test(setting("agent-inject") ?? "") && TRUE.test(setting("agent-pre-populate") ?? "true");
+    const injected = injectedAddress(workload.template.annotations);
     const names = volumesOf(workload, evidence).map((one) =>
       textIn(one, "csi", "volumeAttributes", "secretProviderClass"),
     );
     const mounted = classes
       .filter((one) => names.includes(nameIn(one)))
-      .flatMap((one) => serverAt(textIn(one, "spec", "parameters", "vaultAddress")));
+      .flatMap((manifest) => serverAt(textIn(manifest, "spec", "parameters", provider.addressParameter)));
     return forStart(
       workload,
-      [...mounted, ...(isInjected ? serverAt(setting("service")) : [])],
+      [...mounted, ...(injected === undefined ? [] : serverAt(injected))],
       "which has their secrets",
     );
   });

@@ -9,6 +9,7 @@
  */
 
 import type { Field } from "../../kube/read/field.ts";
+import type { CreatedSecrets } from "../../kube/read/products.ts";
 import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { nameIn, type RawManifest, textIn } from "./manifests.ts";
 
@@ -30,7 +31,8 @@ const AUTOMATIC: ReadonlySet<string> = new Set([
 ]);
 
 /** The names of the Secrets that a controller creates for a resource, by its kind. They follow each project's API reference. */
-const CREATED_SECRETS: Readonly<Record<string, (resource: Field, name: string) => string[]>> = {
+const CREATED_SECRETS: Readonly<Record<string, CreatedSecrets>> = {
+  ...KNOWN_PRODUCTS.createdSecrets,
   ExternalSecret: (resource, name) => [textIn(resource, "spec", "target", "name") || name],
   ClusterExternalSecret: (resource, name) => [
     textIn(resource, "spec", "externalSecretSpec", "target", "name") ||
@@ -39,17 +41,10 @@ const CREATED_SECRETS: Readonly<Record<string, (resource: Field, name: string) =
   ],
   SealedSecret: (_, name) => [name],
   OnePasswordItem: (_, name) => [name],
-  KafkaUser: (_, name) => [name],
   Certificate: (resource) => [textIn(resource, "spec", "secretName")],
-  VaultStaticSecret: vaultDestination,
-  VaultDynamicSecret: vaultDestination,
-  VaultPKISecret: vaultDestination,
   SopsSecret: (resource) => itemsAt(resource, "spec", "secretTemplates").map((item) => textIn(item, "name")),
   SecretProviderClass: (resource) =>
     itemsAt(resource, "spec", "secretObjects").map((item) => textIn(item, "secretName")),
-  // CloudNativePG ("Connecting from an application" and "Certificates")
-  Cluster: (_, name) =>
-    ["app", "superuser", "ca", "server", "replication"].map((suffix) => `${name}-${suffix}`),
   // cert-manager's ingress-shim
   Ingress: (resource) =>
     ISSUER_ANNOTATIONS.some((key) => resource.in("metadata", "annotations", key).present)
@@ -228,10 +223,6 @@ function keysAt(field: Field, ...maps: string[]): string[] {
 
 function scoped(reference: ObjectReference, namespace: string): NeededObject {
   return { ...reference, namespace: CLUSTER_SCOPED.includes(reference.kind) ? "" : namespace };
-}
-
-function vaultDestination(resource: Field): string[] {
-  return [textIn(resource, "spec", "destination", "name")];
 }
 
 export function idOf({ kind, namespace, name }: NeededObject): string {

@@ -1,48 +1,19 @@
 /**
  * Finds the custom resources that name a store which the manifests lack, as is usual after a migration to a new name.
  *
- * Most of them then only have no effect. A Pooler has no server, though its pods are simulated as serving. backups.ts reports
- * the store that is left without its ScheduledBackup. Strimzi's resources get their warning from the manifest reader.
+ * Most of them then only have no effect. A connection pool has no server, though its pods are simulated as serving. backups.ts
+ * reports the store that is left without its scheduled backup. The products list these resources in their objects.ts.
  */
+
 import type { KubernetesObject } from "../../kube/api/objects.ts";
 import { groupOf } from "../../kube/read/api-groups.ts";
 import type { Field } from "../../kube/read/field.ts";
 import { namespaceOf } from "../../kube/read/operators/custom-resources.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { addProblem } from "../shape.ts";
 import { nameIn, type RawManifest, textIn } from "./manifests.ts";
 import type { TimerContext } from "./timers.ts";
-
-interface Reference {
-  readonly kinds: readonly string[];
-  /** The field of `spec` with the `name` of the store, and perhaps its `namespace`. */
-  readonly field: string;
-  readonly store: string;
-  /** What the store's Service adds to its name. A snapshot can have the Service without the resource. */
-  readonly serviceSuffix: string;
-}
-
-/** By API group. */
-const REFERENCES: ReadonlyMap<string, Reference> = new Map([
-  [
-    "postgresql.cnpg.io",
-    {
-      kinds: ["ScheduledBackup", "Backup", "Database", "Pooler"],
-      field: "cluster",
-      store: "Cluster",
-      serviceSuffix: "-rw",
-    },
-  ],
-  [
-    "rabbitmq.com",
-    {
-      kinds: ["Queue", "Policy", "Vhost", "Exchange", "Binding", "User", "Permission"],
-      field: "rabbitmqClusterReference",
-      store: "RabbitmqCluster",
-      serviceSuffix: "",
-    },
-  ],
-]);
 
 export function checkStoreReferences(
   manifests: readonly RawManifest[],
@@ -50,8 +21,10 @@ export function checkStoreReferences(
   { place, problems }: TimerContext,
 ): void {
   const referring = manifests.flatMap(({ kind, field }) => {
-    const reference = REFERENCES.get(groupOf(field.at("apiVersion").value));
-    return reference?.kinds.includes(kind) ? { kind, field, reference } : [];
+    const reference = KNOWN_PRODUCTS.storeReferences.find(
+      ({ group, kinds }) => kinds.includes(kind) && group === groupOf(field.at("apiVersion").value),
+    );
+    return reference ? { kind, field, reference } : [];
   });
   if (referring.length === 0) return;
   const known = new Set([
@@ -61,13 +34,12 @@ export function checkStoreReferences(
   for (const { kind, field, reference } of referring) {
     const name = textIn(field, "spec", reference.field, "name");
     const store = `${textIn(field, "spec", reference.field, "namespace") || namespaceOf(field)}/${name}`;
-    const signs = [`${reference.store}/${store}`, `service/${store}${reference.serviceSuffix}`];
+    const signs = [`${reference.storeKind}/${store}`, `service/${store}${reference.serviceSuffix}`];
     if (name === "" || signs.some((sign) => known.has(sign))) continue;
-    const message = `${kind} ${qualified(field)} names ${reference.store} ${store}, which is not in the manifests`;
-    const problem =
-      kind === "Pooler"
-        ? ({ warning: "missingStore", doubt: { subjects: [`deployment/${qualified(field)}`] } } as const)
-        : ({ warning: "noEffect" } as const);
+    const message = `${kind} ${qualified(field)} names ${reference.storeKind} ${store}, which is not in the manifests`;
+    const problem = reference.proxyKinds?.includes(kind)
+      ? ({ warning: "missingStore", doubt: { subjects: [`deployment/${qualified(field)}`] } } as const)
+      : ({ warning: "noEffect" } as const);
     addProblem(place, ["workload"], { message, ...problem }, problems);
   }
 }
