@@ -9,6 +9,7 @@ export const SIGNS: Signs = {
   },
   addresses: { variables: ["mysql", "mariadb"], schemes: ["mysql", "mariadb"] },
   ambiguousClients: ["mysql", "mariadb"],
+  proxies: ["proxysql"],
   dashboards: ["phpmyadmin"],
   profiles: [
     { name: "mysql-replication", words: ["mysql", "mariadb"], label: "MySQL or MariaDB replication" },

@@ -9,5 +9,6 @@ export const SIGNS: Signs = {
   },
   addresses: { variables: ["pg", "postgres", "postgresql"], schemes: ["postgres", "postgresql"] },
   clients: ["pg_isready", "psql"],
+  proxies: ["pgbouncer"],
   dashboards: ["pgadmin4"],
 };

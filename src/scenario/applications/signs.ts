@@ -24,6 +24,8 @@ export interface Signs {
   readonly clients?: readonly string[];
   /** Such programs whose names Services have too. They count only before an option, and may have a suffix such as "admin". */
   readonly ambiguousClients?: readonly string[];
+  /** The images of the proxies that run in a client's pod, and that accept no connection after their stop signal. */
+  readonly proxies?: readonly string[];
   /** The images of the consoles with which administrators look into it. No request of a user passes through them. */
   readonly dashboards?: readonly string[];
   /** What people call the profiles in its profiles.ts. */

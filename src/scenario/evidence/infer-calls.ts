@@ -32,6 +32,7 @@ export const TELEMETRY_KEY = new RegExp(
   `otel|otlp|jaeger|zipkin|trac(?:e|ing)|statsd|metric|telemetry|sentry|datadog|(?<![a-z])(?:apm|dd|logs?|logging)(?![a-z])|collector|${MONITORING_WORD}`,
   "i",
 );
+const CLEAR_TELEMETRY_KEY = new RegExp(`otel_|otlp|${MONITORING_WORD}`, "i");
 const TELEMETRY_SERVICE = new RegExp(
   `otel|opentelemetry|jaeger|zipkin|statsd|datadog|fluent|grafana|logstash|pushgateway|collector|tempo(?!r)|${MONITORING_NAME}`,
 );
@@ -156,7 +157,7 @@ export function isOptional(from: WorkloadObject, { metadata }: Service, context:
   const word = TELEMETRY_SERVICE.exec(metadata.name)?.[0];
   return word === undefined
     ? TELEMETRY_KEY.test(context)
-    : !from.metadata.name.includes(word) || /otel_|otlp|alertmanager/i.test(context);
+    : !from.metadata.name.includes(word) || CLEAR_TELEMETRY_KEY.test(context);
 }
 
 /** Requests are treated as writes, so the primary's Service comes first, and a headless one last. */

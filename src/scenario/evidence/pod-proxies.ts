@@ -1,16 +1,20 @@
 /** Finds the proxies that stop before the application in their pod. Each container is signalled after its own hook. */
+
 import { type Micros, SECOND } from "../../base/units/time.ts";
 import { nameText } from "../../base/words.ts";
 import type { HiddenDependency } from "../../cluster/model/dependencies.ts";
 import type { Container } from "../../kube/api/containers.ts";
 import { preStopSeconds } from "../../kube/api/pods.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { anySign } from "../applications/signs.ts";
 import type { Evidence } from "./hosts.ts";
 import { timerUs } from "./manifests.ts";
 
+const STORE_PROXY = anySign(({ proxies }) => proxies);
 /** Requests pass through these programs, which accept no connection after their stop signal. */
-const PROXY =
-  /(?:^|\/)(?:(?:cloud-?sql|gce|alloydb-auth|oauth2)-proxy|pgbouncer|proxysql|haproxy|nginx(?:-unprivileged)?)(?:[:@]|$)/;
+const PROXY = new RegExp(
+  `(?:^|/)(?:(?:cloud-?sql|gce|alloydb-auth|oauth2)-proxy|${STORE_PROXY}|haproxy|nginx(?:-unprivileged)?)(?:[:@]|$)`,
+);
 /** Google's proxies can delay that. `--max-sigterm-delay` and v1's `-term_timeout` end with the last open connection. */
 const DELAY = /min[-_]sigterm[-_]delay[= ]["']?([\w.]+)/i;
 
