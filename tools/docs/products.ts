@@ -2,12 +2,14 @@
 
 import type { CustomKinds, ProductObjects } from "../../src/kube/read/products.ts";
 import type { Description } from "../../src/products/description.ts";
+import { BALANCER_BY_PRODUCT } from "../../src/products/lists/balancer.ts";
 import { DESCRIPTION_BY_PRODUCT } from "../../src/products/lists/description.ts";
 import { OBJECTS_BY_PRODUCT } from "../../src/products/lists/objects.ts";
 import { PROFILES_BY_PRODUCT } from "../../src/products/lists/profiles.ts";
 import { SIGNS_BY_PRODUCT } from "../../src/products/lists/signs.ts";
 import type { BuiltInProfile } from "../../src/scenario/applications/built-in-profile.ts";
 import type { Signs } from "../../src/scenario/applications/signs.ts";
+import type { Balancer } from "../../src/scenario/balancers/balancer.ts";
 import { code, escaped, markdownTable, paragraph } from "./markdown.ts";
 import { procedureTable, sourceText } from "./procedures.ts";
 
@@ -15,9 +17,11 @@ export interface Product extends Description {
   /** Its folder in src/products, and its page in docs/products. */
   readonly name: string;
   readonly objects: ProductObjects;
+  readonly balancer: Balancer;
   readonly profiles: readonly BuiltInProfile[];
 }
 
+const BALANCERS: Readonly<Record<string, Balancer>> = BALANCER_BY_PRODUCT;
 const OBJECTS: Readonly<Record<string, ProductObjects>> = OBJECTS_BY_PRODUCT;
 const SIGNS: Readonly<Record<string, Signs>> = SIGNS_BY_PRODUCT;
 const PROFILES: Readonly<Record<string, readonly BuiltInProfile[]>> = PROFILES_BY_PRODUCT;
@@ -27,6 +31,7 @@ export const PRODUCTS: readonly Product[] = Object.entries(DESCRIPTION_BY_PRODUC
     ...description,
     name,
     objects: OBJECTS[name] ?? {},
+    balancer: BALANCERS[name] ?? {},
     profiles: PROFILES[name] ?? [],
   }),
 );
@@ -50,6 +55,7 @@ export function productPage(product: Product): string {
     `${summary}.`,
     ...details.map(paragraph),
     ...sidecarBlocks(objects),
+    ...ingressBlocks(product),
     ...objectBlocks(objects),
     ...profiles.flatMap(profileBlocks),
     ...signBlocks(SIGNS[name] ?? {}),
@@ -101,6 +107,30 @@ function sidecarBlocks({ mesh }: ProductObjects): string[] {
   return ["## The sidecar", sentences.join("\n"), markdownTable(["Resource", "Default", "Annotation"], rows)];
 }
 
+function ingressBlocks({ balancer: { ingressController }, objects: { ingressDialect } }: Product): string[] {
+  if (ingressController?.pods === undefined) return [];
+  const { classWord, retriesByDefault, servesOnlyIngresses } = ingressController;
+  const sentences = [
+    `Its pods are recognised by their image, and its classes by the word ${code(classWord)}.`,
+    "If it is the only way to a Service, it becomes an [entry point](../concepts/traffic.md#entry-points) of kind `ingress`.",
+    retriesByDefault
+      ? "It retries a failed request on another pod."
+      : "It sends each request to one pod only.",
+    ...(servesOnlyIngresses ? ["It serves no HTTPRoute."] : []),
+  ];
+  const rows = (ingressDialect?.unmodelledAnnotations ?? []).map(({ path, effect }) => [
+    code(path.join(".")),
+    effect,
+  ]);
+  return [
+    "## The ingress controller",
+    sentences.join("\n"),
+    ...(rows.length > 0
+      ? [markdownTable(["Annotation that is not simulated", "What happens instead"], rows)]
+      : []),
+  ];
+}
+
 function objectBlocks({ operators = [], kinds = [], mesh }: ProductObjects): string[] {
   const rows = [
     ...operators.flatMap(({ kind, group, assumes, reads = [] }) => [
@@ -126,8 +156,14 @@ function objectBlocks({ operators = [], kinds = [], mesh }: ProductObjects): str
     : ["## Custom resources", markdownTable(["Kind", "API group", "Treatment"], rows)];
 }
 
-function treatmentOf({ isHarmless, holdsSettings, effectOf, keptPaths }: CustomKinds): string | undefined {
-  if (holdsSettings) return "Its settings are read.";
+function treatmentOf({
+  isEvidence,
+  isHarmless,
+  holdsSettings,
+  effectOf,
+  keptPaths,
+}: CustomKinds): string | undefined {
+  if (holdsSettings || isEvidence) return "Its settings are read.";
   if (effectOf) return "It is not simulated, and gets a warning if that can change a result.";
   if (isHarmless) return keptPaths ? "Its settings are read." : "It cannot change a result.";
   return undefined;
