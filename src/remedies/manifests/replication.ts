@@ -9,7 +9,6 @@ import type { AccessMode } from "../../kube/api/storage.ts";
 import { ANNOTATION_APPLICATION } from "../../kube/api/well-known.ts";
 import { subjectOf, workloadSize } from "../../kube/rules/workload-kinds.ts";
 import {
-  DATA_PATHS,
   dataStoreKind,
   dataStoreOf,
   imageName,
@@ -17,6 +16,7 @@ import {
 } from "../../scenario/applications/data-stores.ts";
 import type { FoundApplication } from "../../scenario/applications/detect.ts";
 import { entryFor } from "../../scenario/applications/detect.ts";
+import { PROXY_PROGRAMS } from "../../scenario/balancers/registry.ts";
 import { type Question, questionFor } from "../safety.ts";
 import { type FixTarget, servicesOf } from "./targets.ts";
 
@@ -101,6 +101,10 @@ export function questionAboutRestart(target: FixTarget): Question | undefined {
     !isRefilled,
   );
 }
+
+const CACHE_FOLDERS = PROXY_PROGRAMS.flatMap(({ cacheFolder }) => cacheFolder ?? []);
+/** Where programs keep their data. Some proxies have only temporary files there. */
+const DATA_PATHS = new RegExp(`^/(?:data|var/lib/(?!${CACHE_FOLDERS.join("|")})[^/]+)(?:/|$)`);
 
 /** Returns a sign that the pods of an unknown application keep data that they cannot share, such as "SQLite". */
 export function signOfLocalData({ workload, manifests, source, paths }: FixTarget): string | undefined {

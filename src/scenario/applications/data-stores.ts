@@ -1,7 +1,6 @@
 /** Recognises programs whose pods each keep their own data unless they are set up as a cluster. */
 
 import type { PodSpec } from "../../kube/api/pods.ts";
-import { PROXY_PROGRAMS } from "../balancers/registry.ts";
 import { anySign, type DataStoreKind, STORE_SIGNS } from "./signs.ts";
 
 /** The images, by their last path segment, and the default ports of each kind. A name such as `redis-db` is of the first that matches. */
@@ -20,10 +19,6 @@ const EDITION =
 
 /** Programs that store nothing durable, but that run as one instance unless they are configured for more. */
 export const SINGLE_INSTANCE = /^(dex|external-dns|prometheus-operator)$/;
-
-const CACHE_FOLDERS = PROXY_PROGRAMS.flatMap(({ cacheFolder }) => cacheFolder ?? []);
-/** Where programs keep their data. Some proxies have only temporary files there. */
-export const DATA_PATHS = new RegExp(`^/(?:data|var/lib/(?!${CACHE_FOLDERS.join("|")})[^/]+)(?:/|$)`);
 
 type Containers = Pick<PodSpec, "containers">;
 
