@@ -23,7 +23,7 @@ import { MANIFESTS_FOLDER } from "../scenario/init/snapshot.ts";
 import { INFRASTRUCTURE_PARTS } from "../scenario/init/starter.ts";
 import { fullReference } from "../scenario/scalars.ts";
 import type { ScenarioFields } from "../scenario/schema/scenario.ts";
-import { deletionPolicyOf } from "../scenario/storage/longhorn.ts";
+import { storageSettingsOf } from "../scenario/storage/product-settings.ts";
 import type { CheckedCluster } from "./cluster.ts";
 import { outerEntryPointsPart } from "./entry-points.ts";
 import { excerptOf } from "./excerpt.ts";
@@ -193,7 +193,7 @@ function jobFor(
   const full = mergedFields(
     fixedSettings(scope),
     standInProfiles(cluster.otherSchedulers),
-    deletionPolicyOf(objects),
+    ...storageSettingsOf(objects),
     withOwnFields(guessed.spec, relevant),
   );
   const needsFewNodes = scope === "sampled" && knowsNodes;

@@ -80,7 +80,7 @@ import { Proxies } from "./traffic/proxies.ts";
 import { Traffic } from "./traffic/traffic.ts";
 import { AttachDetachController } from "./volumes/attach-detach.ts";
 import { ClaimDeletions } from "./volumes/claim-deletions.ts";
-import { LonghornPodDeletion } from "./volumes/longhorn-pod-deletion.ts";
+import { NodeDownPodDeletion } from "./volumes/node-down-pod-deletion.ts";
 import { Arrivals } from "./workload-changes/arrivals.ts";
 import { ChangeOrder } from "./workload-changes/change-order.ts";
 import { Rollouts } from "./workload-changes/rollouts.ts";
@@ -233,7 +233,9 @@ export class Cluster extends ClusterBase<ClusterStore> {
       },
     ),
   );
-  readonly longhorn = this.add(LonghornPodDeletion.of(this.core, this.volumes, () => this.scheduler.volumes));
+  readonly nodeDownPodDeletion = this.add(
+    NodeDownPodDeletion.of(this.core, this.volumes, () => this.scheduler.volumes),
+  );
   readonly controllerElection = this.add(new ControllerManagerElection(this.core, this.controllerManager));
   readonly schedulerElection = this.add(new SchedulerElection(this.core, this.scheduler));
 

@@ -185,9 +185,9 @@ export const EVENT_NAMES = [
    * that used it.
    */
   "volume-unmounted",
-  /** Longhorn looks at a terminating pod again. The event's subject is the pod. */
-  "longhorn-resync",
-  /** The state of the NFS servers of Longhorn may have changed. */
+  /** The controller of a storage system looks at a terminating pod again. The event's subject is the pod. */
+  "storage-resync",
+  /** The state of the NFS servers of ReadWriteMany volumes may have changed. */
   "share-managers",
   // Services and users
   /** A kube-proxy sync begins or ends. The event's subject is the centre. */

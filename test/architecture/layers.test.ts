@@ -88,6 +88,7 @@ const PRODUCT_LISTS: Readonly<Record<string, string>> = {
   "products/lists/signs.ts": "scenario",
   "products/lists/mesh.ts": "scenario",
   "products/lists/copies.ts": "scenario",
+  "products/lists/storage.ts": "scenario",
   "products/lists/edits.ts": "remedies",
   "products/lists/advice.ts": "remedies",
   "products/lists/fixes.ts": "remedies",

@@ -6,7 +6,7 @@
 import { present } from "../../src/base/assert.ts";
 import { isDeepEqual } from "../../src/base/units/plain-data.ts";
 import { simulate } from "../../src/cluster/simulate.ts";
-import { LONGHORN_DELETION_POLICIES } from "../../src/kube/api/storage.ts";
+import { DELETION_POLICIES } from "../../src/products/longhorn/settings.ts";
 import { Draft } from "../cluster/fuzz/combinations/draft.ts";
 import {
   claim,
@@ -67,7 +67,7 @@ function shown(d: Draft, name: string, key: string, value: string): object {
 
 function deletionPolicy(d: Draft): Fact {
   const kind = d.pick(["StatefulSet", "Deployment"]);
-  const policy = d.pick(LONGHORN_DELETION_POLICIES.filter((one) => one.includes(kind.toLowerCase())));
+  const policy = d.pick(DELETION_POLICIES.filter((one) => one.includes(kind.toLowerCase())));
   return {
     objects: [longhornClass(), claim("ReadWriteOnce"), ...app("web", 1, { kind, pod: MOUNT })],
     showing: [shown(d, "node-down-pod-deletion-policy", "nodeDownPodDeletionPolicy", policy)],

@@ -19,6 +19,7 @@ export const FACETS = [
   "objects",
   "profiles",
   "balancer",
+  "storage",
   "signs",
   "mesh",
   "copies",

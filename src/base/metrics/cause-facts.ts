@@ -8,12 +8,13 @@ import type { PendingReasons } from "./pending-reasons.ts";
 import type { StorageFault } from "./storage-faults.ts";
 
 /**
- * A replicated volume of Longhorn, one that Longhorn releases from a lost node, one with a single replica, a store with an
- * arbiter, one that needs more than a majority of its pods, or a primary that waits for all of several replicas.
+ * A replicated volume that its storage system could release from a lost node, one that it does release, one with a single
+ * replica, a store with an arbiter, one that needs more than a majority of its pods, or a primary that waits for all of
+ * several replicas.
  * A managed database can have a standby only in its own region, or only in another, and it can be a single instance.
  */
 export type StoreTrait =
-  | "longhornVolume"
+  | "releasableVolume"
   | "releasedVolume"
   | "singleReplica"
   | "arbiter"

@@ -5,7 +5,6 @@
 import type { Micros } from "../../base/units/time.ts";
 import { quantile } from "../../engine/variates.ts";
 import { isNodeLocal } from "../../kube/api/provisioners.ts";
-import { hasOneLonghornReplica } from "../../kube/api/storage.ts";
 import { LABEL_HOSTNAME } from "../../kube/api/well-known.ts";
 import { repairerOfNode } from "../../kube/providers/detect.ts";
 import { classedClaimsOf } from "../../policies/framework/claim-classes.ts";
@@ -103,7 +102,7 @@ function hasProvisionedVolume({ model, store }: ClusterCore, node: number): bool
   return store.pods
     .flatMap((pod) => (pod.node === node ? classedClaimsOf(pod, pod.template.spec, table) : []))
     .flatMap(({ className = "" }) => table.storageClass(className) ?? [])
-    .some((one) => isNodeLocal(one.provisioner) || hasOneLonghornReplica(one));
+    .some(({ provisioner, isOnNodeOfPod }) => isNodeLocal(provisioner) || isOnNodeOfPod);
 }
 
 function hasLocalVolume({ topology, objects }: Model, node: number): boolean {

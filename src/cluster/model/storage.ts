@@ -15,7 +15,7 @@ export interface StorageModel {
   readonly workloads: readonly string[];
 }
 
-/** The NFS servers of the ReadWriteMany volumes of one Longhorn class in one cluster. */
+/** The NFS servers of the ReadWriteMany volumes of one class in one cluster. */
 export interface ShareManagerModel extends Pick<StorageModel, "of" | "className" | "cluster"> {
   /** The nodes that may run them. */
   readonly nodes: readonly number[];

@@ -3,7 +3,7 @@
 import type { CauseFacts, StoreTrait } from "../../base/metrics/cause-facts.ts";
 import type { CauseRow } from "../../base/metrics/causes.ts";
 import { parseSubject } from "../../base/metrics/subject.ts";
-import { hasOneLonghornReplica, longhornDeletes } from "../../kube/api/storage.ts";
+import { deletesPodsOf } from "../../kube/api/storage.ts";
 import { usersOfClass } from "../../kube/rules/storage-class-users.ts";
 import { quorumOf, ROLES } from "../applications/rules/model.ts";
 import { majorityOf } from "../applications/rules/quorum.ts";
@@ -17,13 +17,13 @@ export function storeTraits({
   placedStores = [],
 }: Model): Map<string, StoreTrait> {
   const traits = new Map<string, StoreTrait>();
-  for (const one of objects) {
-    if (one.kind !== "StorageClass" || one.replicas?.product !== "longhorn") continue;
-    for (const user of usersOfClass(one, objects)) {
+  for (const storageClass of objects) {
+    if (storageClass.kind !== "StorageClass" || storageClass.podDeletion === undefined) continue;
+    for (const user of usersOfClass(storageClass, objects)) {
       const ownerKind = parseSubject(user).kind === "statefulset" ? "StatefulSet" : "ReplicaSet";
-      if (hasOneLonghornReplica(one)) traits.set(user, "singleReplica");
+      if (storageClass.isOnNodeOfPod) traits.set(user, "singleReplica");
       else if (traits.get(user) !== "singleReplica")
-        traits.set(user, longhornDeletes(one, ownerKind) ? "releasedVolume" : "longhornVolume");
+        traits.set(user, deletesPodsOf(storageClass, ownerKind) ? "releasedVolume" : "releasableVolume");
     }
   }
   for (const application of applications) {

@@ -4,12 +4,11 @@
  */
 
 import type { KubernetesObject } from "../../kube/api/objects.ts";
-import { isCloudDisk, isNetworkStorage, isNodeLocal } from "../../kube/api/provisioners.ts";
+import { isCloudDisk, isNodeLocal } from "../../kube/api/provisioners.ts";
 import {
   type AccessMode,
   type ClaimSpec,
   defaultClassOf,
-  hasOneLonghornReplica,
   type StorageClass,
 } from "../../kube/api/storage.ts";
 import { claimNameOf, podVolumesOf, VolumeTable } from "../../policies/framework/volumes.ts";
@@ -92,8 +91,8 @@ export class AttachableVolumes {
       return "none";
     const className = volume?.object.storageClassName ?? storageClass?.metadata.name ?? "";
     const isDeclared = this.#declaredClasses.includes(className);
-    if (!isDeclared && hasOneLonghornReplica(this.#objects.storageClass(className))) return "ownNode";
+    if (!isDeclared && this.#objects.storageClass(className)?.isOnNodeOfPod) return "ownNode";
     const isArray = isDeclared && !isCloudDisk(driver);
-    return isArray || isNetworkStorage(driver) ? "storage" : "provider";
+    return isArray || (volume?.object ?? storageClass)?.isNetworkStorage ? "storage" : "provider";
   }
 }

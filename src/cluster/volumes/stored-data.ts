@@ -3,7 +3,6 @@
 import { present } from "../../base/assert.ts";
 import type { Measurement } from "../../base/metrics/metric-table.ts";
 import { isNodeLocal } from "../../kube/api/provisioners.ts";
-import { hasOneLonghornReplica } from "../../kube/api/storage.ts";
 import { LABEL_HOSTNAME } from "../../kube/api/well-known.ts";
 import { claimNameOf, podVolumesOf, type VolumeTable } from "../../policies/framework/volumes.ts";
 import { clusterOfCentre } from "../../topology/topology.ts";
@@ -71,7 +70,7 @@ export function dataSurvives(
     const isOnNode =
       (volume.labelsAsked?.some((key) => key === LABEL_HOSTNAME || key.endsWith("/node")) ?? true) ||
       (volume.labelsAsked?.length !== 0 && isNodeLocal(storageClass?.provisioner ?? "")) ||
-      hasOneLonghornReplica(storageClass);
+      storageClass?.isOnNodeOfPod;
     if (isOnNode) return hasNode || (isOnlyCopy && regainsPower({ kind: "node", node: pod.node }));
     return storageClass?.replication === undefined ? keepsCentre(home.id) : keepsSite;
   });

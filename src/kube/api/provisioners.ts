@@ -28,12 +28,12 @@ const NODE_LOCAL: readonly string[] = [
   "zfs.csi.openebs.io",
 ];
 
-/** Network file systems, and block storage that the cluster replicates itself. Rook adds a prefix to Ceph's names. */
-const NETWORK_STORAGE =
-  /\b(?:nfs|smb|cephfs|rbd|glusterfs|efs|fsx|filestore|azure-file|longhorn|portworx)\b|^file\.csi\.azure\.com$/i;
+/** The drivers of network file systems. Each storage system in src/products names its own. */
+const NETWORK_FILE_SYSTEMS =
+  /\b(?:nfs|smb|glusterfs|efs|fsx|filestore|azure-file)\b|^file\.csi\.azure\.com$/i;
 
-export function isNetworkStorage(provisioner: string): boolean {
-  return NETWORK_STORAGE.test(provisioner);
+export function isNetworkFileSystem(provisioner: string): boolean {
+  return NETWORK_FILE_SYSTEMS.test(provisioner);
 }
 
 export function isNodeLocal(provisioner: string): boolean {

@@ -1,5 +1,6 @@
 /** Persistent volumes, their claims, StorageClasses and the objects of CSI drivers. */
 import type { Quantity } from "../../base/units/quantity.ts";
+import type { Micros } from "../../base/units/time.ts";
 import type { NodeSelectorTerm } from "./affinity.ts";
 import type { LabelSelector, Labels, ObjectMeta } from "./metadata.ts";
 
@@ -52,6 +53,8 @@ export interface PersistentVolume {
   /** spec.nodeAffinity.required. If undefined, every node can mount the volume. */
   readonly nodeAffinity?: readonly NodeSelectorTerm[];
   readonly csi?: { readonly driver: string; readonly volumeHandle: string };
+  /** What the member of a StorageClass says, for the driver in `csi`. It is set only on a volume of the manifests. */
+  readonly isNetworkStorage?: true;
   readonly phase: "Available" | "Bound" | "Released" | "Failed" | "Pending";
 }
 
@@ -74,44 +77,43 @@ export interface StorageClass {
   readonly replication?: "twoZones" | "allZones";
   /** Narrows `allZones` to the zones that a scenario declares. */
   readonly zones?: readonly string[];
-  /** What the parameters of a known product say about the replicas of a volume. */
-  readonly replicas?: {
-    readonly product: "portworx" | "longhorn" | "regionalDisk" | "zoneRedundantDisk";
-    readonly count: number;
-    /** The zones among which the product chooses. An empty list allows all. */
-    readonly zones: readonly string[];
-    /** Whether the class lists zones, or demands another zone for each replica. */
-    readonly namesPlaces: boolean;
-  };
-  /** Set for every class of Longhorn. */
-  readonly longhorn?: LonghornSettings;
+  /** Set for a network file system, and for block storage that the cluster replicates itself. No cloud attaches these. */
+  readonly isNetworkStorage?: true;
+  readonly replicas?: VolumeReplicas;
+  /** Set if a volume has one replica, which is on the node of its pod. It cannot be attached elsewhere without that node. */
+  readonly isOnNodeOfPod?: true;
+  /** Set if the storage system can free a volume from a lost node, even if its settings do not let it. */
+  readonly podDeletion?: PodDeletion;
+  /** The settings of the product that `replicas` names. Only that product's files read them. */
+  readonly productSettings?: object;
 }
 
-export const LONGHORN_DELETION_POLICIES = [
-  "do-nothing",
-  "delete-statefulset-pod",
-  "delete-deployment-pod",
-  "delete-both-statefulset-and-deployment-pod",
-] as const;
-
-/** Longhorn's global settings, and a parameter of the class. */
-export interface LonghornSettings {
-  readonly nodeDownPodDeletionPolicy?: (typeof LONGHORN_DELETION_POLICIES)[number] | undefined;
-  readonly rwxVolumeFastFailover?: boolean | undefined;
-  readonly shareManagerNodeSelector?: Labels | undefined;
+/** What the parameters of a class say about the replicas of a volume. */
+export interface VolumeReplicas {
+  /** The key of its rule in scenario/storage/volume-rules.ts: a folder of src/products, or a kind of cloud disk. */
+  readonly product: string;
+  readonly count: number;
+  /** The zones among which the product chooses. An empty list allows all. */
+  readonly zones: readonly string[];
+  /** Whether the class lists zones, or demands another zone for each replica. */
+  readonly namesPlaces: boolean;
 }
 
-/** Such a replica is on the node of its pod: certainly with `dataLocality: strict-local`, and otherwise in the worst case. */
-export function hasOneLonghornReplica(storageClass: StorageClass | undefined): boolean {
-  return storageClass?.replicas?.product === "longhorn" && storageClass.replicas.count === 1;
+/** How the controller of a storage system deletes terminating pods by force, on a node that is not Ready. */
+export interface PodDeletion {
+  /** It deletes only the pods of these owners, such as `StatefulSet` and `ReplicaSet`. */
+  readonly ownerKinds: readonly string[];
+  /** Its name as a client of the API. */
+  readonly controller: string;
+  /** No event marks the end of a grace period, so the controller notices it at the next resync of its informer. */
+  readonly resyncUs: Micros;
+  /** The random stream that gives the phase of that resync. Another name would change the results of a seed. */
+  readonly resyncStream: string;
 }
 
-/** Whether Longhorn frees a volume of the class from a lost node, if its pod has an owner of this kind. */
-export function longhornDeletes(storageClass: StorageClass, ownerKind: string): boolean {
-  const policy = storageClass.longhorn?.nodeDownPodDeletionPolicy;
-  const own = { StatefulSet: "delete-statefulset-pod", ReplicaSet: "delete-deployment-pod" }[ownerKind];
-  if (own === undefined || hasOneLonghornReplica(storageClass)) return false;
-  return policy === own || policy === "delete-both-statefulset-and-deployment-pod";
+/** Whether the storage system frees a volume of the class from a lost node, if its pod has an owner of this kind. */
+export function deletesPodsOf({ podDeletion }: StorageClass, ownerKind: string): boolean {
+  return podDeletion?.ownerKinds.includes(ownerKind) === true;
 }
 
 /** Of several default classes, the newest applies, and then the first by name (GetDefaultClass in pkg/volume/util). */

@@ -21,7 +21,6 @@ import { readDocuments } from "./json-documents.ts";
 import { isModelled, readerOf } from "./kind-readers.ts";
 import { isNodePatch } from "./kinds/cluster.ts";
 import { hasDurationAnnotation } from "./kinds/cron-job.ts";
-import { hasLonghornSettings, longhornSettingsIn } from "./longhorn-settings.ts";
 import { checkNodePorts } from "./node-ports.ts";
 import { CustomResources, type ObjectStore, type ReadObject } from "./operators/custom-resources.ts";
 import type { Mapping } from "./operators/manifest.ts";
@@ -33,6 +32,7 @@ import { reducedManifest } from "./reduce/reduce.ts";
 import { warnOfSharedClaims } from "./shared-claims.ts";
 import { SIMULATION_LIMITS } from "./size-limits.ts";
 import { holdsOnlyData, isEncryptedValue, SOPS_ADVICE } from "./sops.ts";
+import type { StorageDriver } from "./storage-driver.ts";
 import { withCheckedStamp } from "./template-stamp.ts";
 import { deployedFiles } from "./unlisted-files.ts";
 import { noteUnmodelledFields } from "./unmodelled-fields.ts";
@@ -68,8 +68,9 @@ export function readManifests(
 class ManifestReader {
   readonly #problems: Problems;
   readonly #options: ReadOptions;
+  /** The manifests that have the global settings of each storage system. */
+  readonly #storageSettings = new Map<StorageDriver, unknown[]>();
   /** The objects read so far, keyed by `kind/namespace/name`, in order of first appearance. */
-  readonly #longhornManifests: unknown[] = [];
   readonly #seen = new Map<string, ReadObject>();
   readonly #nameless: ReadObject[] = [];
   readonly #ignored: IgnoredObjects;
@@ -106,10 +107,7 @@ class ManifestReader {
       if (target !== undefined) target.object = clampReplicas(target.object, object.spec);
     }
     resolveClasses(all, this.#options.products.ingressDialects);
-    const longhorn = longhornSettingsIn(this.#longhornManifests);
-    for (const one of all)
-      if (one.object.kind === "StorageClass" && one.object.longhorn)
-        one.object = { ...one.object, longhorn: { ...longhorn, ...one.object.longhorn } };
+    this.#applyStorageSettings(all);
     checkPodLimits(all, this.#options.sizeLimits ?? SIMULATION_LIMITS);
     checkNodePorts(
       all.flatMap(({ object, field }) => (object.kind === "Service" ? [{ service: object, field }] : [])),
@@ -122,6 +120,22 @@ class ManifestReader {
     this.#discountStoreSources(all);
     this.#ignored.report(this.#problems);
     return all.map(({ object }) => object);
+  }
+
+  /** Returns whether the object has global settings of a storage system. */
+  #addStorageSettings({ value }: Field): boolean {
+    const drivers = this.#options.products.storageDrivers.filter((driver) =>
+      driver.globalSettings?.areIn(value),
+    );
+    for (const driver of drivers) this.#storageSettings.getOrInsert(driver, []).push(value);
+    return drivers.length > 0;
+  }
+
+  #applyStorageSettings(all: readonly ReadObject[]): void {
+    for (const [{ globalSettings }, manifests] of this.#storageSettings)
+      for (const read of all)
+        if (read.object.kind === "StorageClass" && globalSettings !== undefined)
+          read.object = globalSettings.appliedTo(read.object, manifests);
   }
 
   /** The files of a StatefulSet are searched for the settings of a store, so they are not ignored. */
@@ -250,11 +264,8 @@ class ManifestReader {
 
   #ignore(object: Field, kind: string): void {
     if (this.#options.claims?.(object, kind) === true) return;
-    if (hasLonghornSettings(object.value)) {
-      this.#longhornManifests.push(object.value);
-      // A Helm release also stands for manifests that are not read.
-      if (!kind.startsWith("Helm")) return;
-    }
+    // A Helm release also stands for manifests that are not read.
+    if (this.#addStorageSettings(object) && !kind.startsWith("Helm")) return;
     if (reportKindTypo(object, kind) || this.#options.nodeGroups?.add(object, kind) === true) return;
     if (this.#options.configuration?.addResource(kind, object) === true) return;
     if (this.#customResources.add(object.quotingOnly(this.#reduced), kind)) return;

@@ -14,6 +14,7 @@ import type { Mapping } from "./operators/manifest.ts";
 import { type Operator, operatorId } from "./operators/operator.ts";
 import { type AnnotationRule, annotationReducer } from "./reduce/allowed-annotations.ts";
 import { type OperatorFields, operatorFields } from "./reduce/allowed-fields.ts";
+import type { StorageDriver } from "./storage-driver.ts";
 import type { GlobalServices } from "./unmodelled-multi-cluster.ts";
 
 export interface ProductObjects {
@@ -43,6 +44,8 @@ export interface ProductObjects {
   readonly storeReferences?: readonly StoreReference[];
   /** By the kind of a resource: the names of the Secrets that its controller creates, which the manifests need not have. */
   readonly createdSecrets?: Readonly<Record<string, CreatedSecrets>>;
+  /** Set for a storage system. */
+  readonly storageDriver?: StorageDriver;
 }
 
 /** Says what a reduced copy keeps of the objects that configure a product. They can be of any kind, such as a ConfigMap. */
@@ -108,6 +111,7 @@ export class KnownProducts {
   readonly bareMetalGroups: readonly string[];
   readonly storeReferences: readonly StoreReference[];
   readonly createdSecrets: Readonly<Record<string, CreatedSecrets>>;
+  readonly storageDrivers: readonly StorageDriver[];
   readonly #kindsByGroup: ReadonlyMap<string, readonly CustomKinds[]>;
   readonly #plainSettings: readonly RegExp[];
 
@@ -122,6 +126,7 @@ export class KnownProducts {
     this.ingressDialects = products.flatMap(({ ingressDialect }) => ingressDialect ?? []);
     this.globalServices = products.flatMap(({ globalServices }) => globalServices ?? []);
     this.bareMetalGroups = products.flatMap(({ bareMetalGroup }) => bareMetalGroup ?? []);
+    this.storageDrivers = products.flatMap(({ storageDriver }) => storageDriver ?? []);
     this.customKinds = products.flatMap(({ kinds = [] }) => kinds);
     this.#kindsByGroup = Map.groupBy(this.customKinds, ({ group }) => group);
     this.storeReferences = products.flatMap(({ storeReferences = [] }) => storeReferences);

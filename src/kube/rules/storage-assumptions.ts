@@ -1,7 +1,7 @@
 import { driverOf } from "../api/migrated-volumes.ts";
 import type { KubernetesObject } from "../api/objects.ts";
 import { isNodeLocal, isZonal } from "../api/provisioners.ts";
-import { defaultClassOf, hasOneLonghornReplica } from "../api/storage.ts";
+import { defaultClassOf } from "../api/storage.ts";
 import { podSpecOf } from "./workload-kinds.ts";
 
 /**
@@ -17,7 +17,7 @@ export function storageAssumptions(objects: readonly KubernetesObject[], users =
       one.replication === undefined &&
       one.allowedTopologies.length === 0 &&
       !isNodeLocal(one.provisioner) &&
-      !hasOneLonghornReplica(one) &&
+      !one.isOnNodeOfPod &&
       !isZonal(one),
   );
   if (unknown.length === 0) return [];

@@ -1,5 +1,6 @@
 // Generated from src/products/*/objects.ts by npm run docs.
 import { OBJECTS as argoRollouts } from "../argo-rollouts/objects.ts";
+import { OBJECTS as ceph } from "../ceph/objects.ts";
 import { OBJECTS as cilium } from "../cilium/objects.ts";
 import { OBJECTS as cloudnativepg } from "../cloudnativepg/objects.ts";
 import { OBJECTS as cockroachdb } from "../cockroachdb/objects.ts";
@@ -14,12 +15,14 @@ import { OBJECTS as kubeVip } from "../kube-vip/objects.ts";
 import { OBJECTS as kuma } from "../kuma/objects.ts";
 import { OBJECTS as leaderWorkerSet } from "../leader-worker-set/objects.ts";
 import { OBJECTS as linkerd } from "../linkerd/objects.ts";
+import { OBJECTS as longhorn } from "../longhorn/objects.ts";
 import { OBJECTS as metallb } from "../metallb/objects.ts";
 import { OBJECTS as minio } from "../minio/objects.ts";
 import { OBJECTS as mongodb } from "../mongodb/objects.ts";
 import { OBJECTS as nats } from "../nats/objects.ts";
 import { OBJECTS as nginx } from "../nginx/objects.ts";
 import { OBJECTS as patroni } from "../patroni/objects.ts";
+import { OBJECTS as portworx } from "../portworx/objects.ts";
 import { OBJECTS as prometheus } from "../prometheus/objects.ts";
 import { OBJECTS as rabbitmq } from "../rabbitmq/objects.ts";
 import { OBJECTS as redis } from "../redis/objects.ts";
@@ -28,6 +31,7 @@ import { OBJECTS as zookeeper } from "../zookeeper/objects.ts";
 
 export const OBJECTS_BY_PRODUCT = {
   "argo-rollouts": argoRollouts,
+  ceph,
   cilium,
   cloudnativepg,
   cockroachdb,
@@ -42,12 +46,14 @@ export const OBJECTS_BY_PRODUCT = {
   kuma,
   "leader-worker-set": leaderWorkerSet,
   linkerd,
+  longhorn,
   metallb,
   minio,
   mongodb,
   nats,
   nginx,
   patroni,
+  portworx,
   prometheus,
   rabbitmq,
   redis,

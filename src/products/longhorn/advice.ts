@@ -15,7 +15,7 @@ function releaseVolume({ object: workload, facts: { storeTrait: trait } }: Words
       "longhornReplicas",
       `give the volume of ${workload} at least 2 replicas (numberOfReplicas, without dataLocality: strict-local)`,
     );
-  if (trait === "longhornVolume")
+  if (trait === "releasableVolume")
     return [
       fix(
         "longhornRelease",

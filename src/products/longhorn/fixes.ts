@@ -3,12 +3,6 @@ import { parseSubject } from "../../base/metrics/subject.ts";
 import { valueAt } from "../../base/units/plain-data.ts";
 import { listText, nameText } from "../../base/words.ts";
 import type { StorageClass } from "../../kube/api/storage.ts";
-import {
-  LONGHORN_FILE,
-  LONGHORN_NAMES,
-  longhornPlaceIn,
-  longhornSettingsIn,
-} from "../../kube/read/longhorn-settings.ts";
 import { usersOfClass } from "../../kube/rules/storage-class-users.ts";
 import {
   type Change,
@@ -29,6 +23,8 @@ import { changeTo } from "../../remedies/fixes/store.ts";
 import { writtenClass } from "../../remedies/fixes/volumes.ts";
 import { type Edit, keyOfManifest, type WrittenObject } from "../../remedies/manifests/edits.ts";
 import { setMembers } from "../../remedies/workloads/remedy.ts";
+import { settingsOf } from "./classes.ts";
+import { LONGHORN_FILE, LONGHORN_NAMES, longhornPlaceIn, longhornSettingsIn } from "./settings.ts";
 
 export const FIXES = defineFixes({
   longhornRelease: { rank: RANK.setting, alternatives: [[longhornRelease]] },
@@ -169,7 +165,7 @@ function longhornClassOf({ model: { objects }, subject }: Situation): StorageCla
     .filter((one) => one.kind === "StorageClass")
     .find(
       (one) =>
-        one.longhorn &&
+        settingsOf(one) &&
         (subject === `storageclass/${one.metadata.name}` || usersOfClass(one, objects).includes(subject)),
     );
 }

@@ -25,7 +25,7 @@ import { compileExternal } from "../external/compile.ts";
 import type { ScenarioSpec } from "../schema/scenario.ts";
 import { placeBelow } from "../shape.ts";
 import { compileStorage } from "../storage/compile.ts";
-import { compileLonghorn } from "../storage/longhorn.ts";
+import { compileProductClasses } from "../storage/product-settings.ts";
 import { withInstances } from "./across-clusters.ts";
 import { compileActors } from "./actors.ts";
 import { type CompiledCluster, compileCluster, type ModelInput } from "./cluster.ts";
@@ -211,7 +211,7 @@ function compileShared(
     ...compileData(spec, applications, { topology, loaded, place, problems }, placedStores, singleStores),
     ...(external && { external }),
     ...(storage.length > 0 && { storage }),
-    ...compileLonghorn(
+    ...compileProductClasses(
       spec,
       clusters.map((one) => one.model),
       topology,

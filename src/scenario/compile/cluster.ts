@@ -28,7 +28,7 @@ import { type ScenarioSpec, scenarioSchema } from "../schema/scenario.ts";
 import { type Place, placeBelow } from "../shape.ts";
 import { checkStandby } from "../standby.ts";
 import { compileStorage } from "../storage/compile.ts";
-import { compileLonghorn } from "../storage/longhorn.ts";
+import { compileProductClasses } from "../storage/product-settings.ts";
 import { withTypicalPods } from "../typical-pods.ts";
 import { compileActors, type OperatedCluster, type PolicyLookup } from "./actors.ts";
 import { withAddedNodes } from "./added-nodes.ts";
@@ -282,7 +282,7 @@ export function compileCluster(
     ...(singleStores.length > 0 && { singleStores }),
     ...(external && { external }),
     ...(storage.length > 0 && { storage }),
-    ...compileLonghorn(spec, [{ cluster: entry?.index, objects }], topology, context),
+    ...compileProductClasses(spec, [{ cluster: entry?.index, objects }], topology, context),
     ...(found.undetected.length > 0 && { undetectedStores: found.undetected }),
     ...storeRisks(loaded, found.all, singles, topology),
     ...unreplicatedStores(objects, found.found),

@@ -16,7 +16,7 @@ import { withUnfoundServices } from "../evidence/unfound-services.ts";
 import { withExternalServices } from "../external/compile.ts";
 import type { ScenarioSpec } from "../schema/scenario.ts";
 import { withDeclaredStorage } from "../storage/compile.ts";
-import { withLonghornSettings } from "../storage/longhorn.ts";
+import { withStorageSettings } from "../storage/product-settings.ts";
 import { usersOfServices } from "../traffic.ts";
 import { compileNetwork } from "./control-plane.ts";
 import { withDefaultTraffic } from "./default-traffic.ts";
@@ -53,7 +53,7 @@ export function compileServices(spec: ScenarioSpec, written: WrittenObjects, con
   const overrides = spec.workload?.overrides ?? [];
   const found = withOverriddenSizes(findApplications(spec, written, context), overrides);
   const resolved = resolveServices(found.found, written.objects);
-  const zoned = withLonghornSettings(
+  const zoned = withStorageSettings(
     withDeclaredStorage(withWellKnownZones(resolved.objects, spec.topology, written.nodes), spec),
     spec,
   );

@@ -4,7 +4,6 @@ import { isMapping } from "../../base/units/plain-data.ts";
 import { batchKindOf } from "../../kube/read/batch-kinds.ts";
 import { Field } from "../../kube/read/field.ts";
 import { isModelled } from "../../kube/read/kind-readers.ts";
-import { hasLonghornSettings, reducedLonghornSettings } from "../../kube/read/longhorn-settings.ts";
 import type { Mapping } from "../../kube/read/operators/manifest.ts";
 import { Problems } from "../../kube/read/problems.ts";
 import {
@@ -50,8 +49,6 @@ function reducedObjects(object: Field): Mapping[] {
   }
   const ofProduct = reducedByProduct(value, KNOWN_PRODUCTS);
   if (ofProduct !== undefined) return [ofProduct];
-  if (hasLonghornSettings(value))
-    return [{ ...stubOf(value, KNOWN_PRODUCTS), ...reducedLonghornSettings(value) }];
   if (
     isModelled(kind, object.at("apiVersion"), KNOWN_PRODUCTS) ||
     batchKindOf(object, kind) ||

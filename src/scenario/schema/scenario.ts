@@ -46,7 +46,7 @@ import { layouts } from "./layouts.ts";
 import { network } from "./network.ts";
 import { poolUpgrade } from "./node-upgrades.ts";
 import { placeSelectors, requirements } from "./requirements.ts";
-import { longhorn, storage } from "./storage.ts";
+import { storageFields } from "./storage.ts";
 import { topology } from "./topology.ts";
 import { workload } from "./workload.ts";
 
@@ -446,11 +446,7 @@ const spec = z.strictObject({
     z.array(externalService),
     "The services outside the cluster that can fail, such as managed databases.",
   ),
-  storage: optional(
-    z.array(storage),
-    "Where the volumes of StorageClasses have their replicas, and how these fail over.",
-  ),
-  longhorn: optional(longhorn, "The settings of Longhorn. They override those in the manifests."),
+  ...storageFields,
   data: optional(
     z.array(dataItem),
     "Replicated data, for which the results report how many acknowledged writes each failure loses.",

@@ -1,11 +1,10 @@
 /** The schemas of `spec.storage`, which says where the volumes of a StorageClass have their replicas, and `spec.longhorn`. */
 
 import { z } from "zod";
-import { LONGHORN_DELETION_POLICIES } from "../../kube/api/storage.ts";
 import { oneOf, optional } from "../fields.ts";
 import { placedStore } from "./placed-store.ts";
 
-export const storage = z.strictObject({
+const storage = z.strictObject({
   class: z
     .string()
     .min(1)
@@ -23,9 +22,14 @@ export const storage = z.strictObject({
 
 export type StorageInput = z.infer<typeof storage>;
 
-export const longhorn = z.strictObject({
+const longhorn = z.strictObject({
   nodeDownPodDeletionPolicy: optional(
-    oneOf([...LONGHORN_DELETION_POLICIES]),
+    oneOf([
+      "do-nothing",
+      "delete-statefulset-pod",
+      "delete-deployment-pod",
+      "delete-both-statefulset-and-deployment-pod",
+    ]),
     "Which terminating pods Longhorn deletes by force on a node that is not Ready, so that their volumes can move. Default: that of the manifests, or else `do-nothing`.",
   ),
   rwxVolumeFastFailover: optional(
@@ -37,3 +41,11 @@ export const longhorn = z.strictObject({
     "The labels of the nodes that can run such a server. The loss of any of them counts as that of the server. Default: that parameter of the StorageClass, or else all workers.",
   ),
 });
+
+export const storageFields = {
+  storage: optional(
+    z.array(storage),
+    "Where the volumes of StorageClasses have their replicas, and how these fail over.",
+  ),
+  longhorn: optional(longhorn, "The settings of Longhorn. They override those in the manifests."),
+};

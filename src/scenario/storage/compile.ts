@@ -3,13 +3,9 @@ import { listText } from "../../base/words.ts";
 import { type PlacedStoreModel, storageWorkersIn } from "../../cluster/applications/rules/places.ts";
 import type { StorageModel } from "../../cluster/model/storage.ts";
 import type { KubernetesObject } from "../../kube/api/objects.ts";
-import { isNetworkStorage } from "../../kube/api/provisioners.ts";
 import type { StorageClass } from "../../kube/api/storage.ts";
 import { LABEL_ZONE } from "../../kube/api/well-known.ts";
 import type { PodConfiguration } from "../../kube/read/pod-configuration.ts";
-import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
-import { type ClassedClaim, classedClaimsOf } from "../../policies/framework/claim-classes.ts";
-import { VolumeTable } from "../../policies/framework/volumes.ts";
 import { type Centre, clusterOfCentre, type Topology } from "../../topology/topology.ts";
 import { poolNeedingEveryZone } from "../applications/settings/ceph.ts";
 import { addAssumption, DECIDING, KEY } from "../assumptions.ts";
@@ -18,7 +14,8 @@ import { compilePlacedStore, type PlacedStoreSettings } from "../compile/placed-
 import type { ScenarioSpec } from "../schema/scenario.ts";
 import type { StorageInput } from "../schema/storage.ts";
 import { addProblem, addUnknown, placeBelow } from "../shape.ts";
-import { declaredStore, otherStorageNodes, possibleStores, runsOnWorkers } from "./products.ts";
+import { workloadsOn } from "./class-workloads.ts";
+import { declaredStore, volumeRuleOf } from "./volume-rules.ts";
 
 /** The number of possible sets grows exponentially with the zones, and each set is simulated. */
 const ZONES_MAX = 6;
@@ -57,13 +54,13 @@ export function compileStorage(
       if (access !== "anywhere" && workloads.length > 0) checkStandby(own, cluster, { ...context, place });
       const isShared = declared?.centres !== undefined;
       if (!isShared || storage.every((one) => one.of !== of)) stores.push(...own);
-      const hasEngine = object.longhorn !== undefined && access === "anywhere";
+      const usesAnyReplica = volumeRuleOf(object)?.usesAnyReplica && access === "anywhere";
       storage.push({
         of,
         className,
         cluster,
         isShared,
-        access: hasEngine ? "anyReplica" : access,
+        access: usesAnyReplica ? "anyReplica" : access,
         workloads,
       });
     }
@@ -117,8 +114,11 @@ function withCephPool(
   return { ...declared, class: name, centres, replication: { mode: "sync" } };
 }
 
-function accessOf({ provisioner }: StorageClass, input: StorageInput | undefined): StorageModel["access"] {
-  return input?.access ?? (input?.centres && !isNetworkStorage(provisioner) ? "replicaCentres" : "anywhere");
+function accessOf(
+  { isNetworkStorage }: StorageClass,
+  input: StorageInput | undefined,
+): StorageModel["access"] {
+  return input?.access ?? (input?.centres && !isNetworkStorage ? "replicaCentres" : "anywhere");
 }
 
 function checkClasses(
@@ -151,25 +151,6 @@ function checkStandby(stores: readonly PlacedStoreModel[], cluster: number, cont
     addProblem(context.place, ["standby"], { message }, context.problems);
 }
 
-export function workloadsOn(
-  className: string,
-  objects: readonly KubernetesObject[],
-  counts: (claim: ClassedClaim) => boolean = () => true,
-): string[] {
-  const table = VolumeTable.of(objects);
-  const existing = objects.filter(({ kind }) => kind === "PersistentVolumeClaim");
-  const ordinals = new Set(existing.flatMap(({ metadata }) => /-\d+$/.exec(metadata.name)?.[0] ?? []));
-  return objects.flatMap((object) => {
-    const spec = podSpecOf(object);
-    if (spec === undefined) return [];
-    const { namespace, name } = object.metadata;
-    // The existing claim of a StatefulSet's pod can have another class than the template.
-    const pods = object.kind === "StatefulSet" ? [...ordinals].map((suffix) => name + suffix) : [];
-    const claims = [name, ...pods].flatMap((pod) => classedClaimsOf({ namespace, name: pod }, spec, table));
-    return claims.some((one) => one.className === className && counts(one)) ? subjectOf(object) : [];
-  });
-}
-
 function storesOf(
   of: string,
   object: StorageClass,
@@ -178,18 +159,18 @@ function storesOf(
   context: Context,
 ): PlacedStoreModel[] {
   const { topology, place, problems } = context;
+  const rule = volumeRuleOf(object);
   const assume = (text: string): void =>
     addAssumption(place, [], `StorageClass ${object.metadata.name} ${text}`, problems, KEY);
   const compile = (settings: PlacedStoreSettings): PlacedStoreModel => {
     const { failover = settings.failover, standby } = input ?? {};
     if (input?.failover === undefined) assume(`pauses for ${failover} when it loses a replica`);
     const store = compilePlacedStore(of, { ...settings, failover, standby }, topology, place, problems);
-    if (!runsOnWorkers(object)) return store;
+    if (!rule?.isOnWorkers) return store;
     assume("keeps its replica in a centre while any worker there is up");
-    if (object.replicas?.product !== "portworx" || store.election !== "quorum")
-      return { ...store, isOnWorkers: true };
-    assume("has a Portworx storage node on every worker");
-    const witnesses = [...otherStorageNodes(store.centres, topology), ...store.witnesses];
+    if (rule.otherVoters === undefined || store.election !== "quorum") return { ...store, isOnWorkers: true };
+    assume(rule.otherVoters.assumption);
+    const witnesses = [...rule.otherVoters.centresOf(store, topology), ...store.witnesses];
     return { ...store, witnesses, isOnWorkers: true };
   };
   if (input?.centres !== undefined) {
@@ -201,25 +182,26 @@ function storesOf(
     } = input;
     return [compile({ ...usual, witness, election, replication })];
   }
-  if (input?.standby !== undefined && !runsOnWorkers(object))
+  if (input?.standby !== undefined && !rule?.isOnWorkers)
     addProblem(place, ["standby"], { message: "expected this only together with centres" }, problems);
   const all = topology.centres.filter((one) => (one.cluster ?? 0) === cluster);
   const allowed = allowedCentres(object, all, input !== undefined, context);
   const { replicas } = object;
-  if (replicas === undefined || allowed.length === 0) return [];
-  const stores = possibleStores(replicas, allowed, all).map(compile);
-  if (replicas.product !== "regionalDisk" && replicas.count < allowed.length)
+  if (replicas === undefined || rule === undefined || allowed.length === 0) return [];
+  const stores = rule.possibleStores(replicas.count, allowed, all).map(compile);
+  if (!rule.followsPod && replicas.count < allowed.length)
     assume("has each volume in the zones that a failure harms most");
   return stores;
 }
 
 /** Returns the centres among which the product chooses, or none if they are not known. */
 function allowedCentres(
-  { metadata, replicas }: StorageClass,
+  storageClass: StorageClass,
   all: readonly Centre[],
   isDeclared: boolean,
   { topology, place, problems }: Context,
 ): Centre[] {
+  const { metadata, replicas } = storageClass;
   const refuse = (reason: string): Centre[] => {
     const fact = `StorageClass ${metadata.name} ${reason}`;
     const message = isDeclared
@@ -229,7 +211,7 @@ function allowedCentres(
     return [];
   };
   if (replicas === undefined) return refuse("does not say where its replicas are");
-  const { product, zones } = replicas;
+  const { zones } = replicas;
   const allowed = all.filter(({ id, name }) =>
     zones.length > 0 ? zones.includes(name) : topology.nodes.some(({ centre }) => centre === id),
   );
@@ -238,7 +220,8 @@ function allowedCentres(
       ? []
       : refuse(`names zones that match no centre of its cluster (${listText(zones)})`);
   if (allowed.length > ZONES_MAX) return refuse(`allows more than ${ZONES_MAX} zones`);
-  if (zones.length === 0 && product !== "longhorn" && new Set(allowed.map(({ site }) => site)).size > 1)
+  const spansSites = volumeRuleOf(storageClass)?.spansSites;
+  if (zones.length === 0 && !spansSites && new Set(allowed.map(({ site }) => site)).size > 1)
     return refuse("keeps a volume in one site, and does not say in which");
   const unknown = zones.filter((zone) => topology.centres.every(({ name }) => name !== zone));
   const message = `StorageClass ${metadata.name} gets no replica in the zones that match no centre (${listText(unknown)})`;

@@ -5,8 +5,8 @@ import { SIMPLIFICATIONS } from "../../../src/assessment/simplifications/table.t
 import { present } from "../../../src/base/assert.ts";
 import { SECOND } from "../../../src/base/units/time.ts";
 import { simulate } from "../../../src/cluster/simulate.ts";
-import { longhornSettingsIn } from "../../../src/kube/read/longhorn-settings.ts";
 import { generatedDocument } from "../../../src/kube/read/yaml-document.ts";
+import { longhornSettingsIn } from "../../../src/products/longhorn/settings.ts";
 import { reducedManifests } from "../../../src/scenario/init/piped.ts";
 import { assessed } from "../../check/harness.ts";
 import { NO_SIMPLIFICATIONS } from "../../hand-made.ts";

@@ -410,6 +410,6 @@ describe("Replicated storage", () => {
   it("can move with its pod if Longhorn has several replicas", () => {
     const traitOf = (numberOfReplicas: string) =>
       storeTraits(company(1, objects("driver.longhorn.io", { numberOfReplicas })).model).get(DB);
-    expect(["3", "1"].map(traitOf)).toEqual(["longhornVolume", "singleReplica"]);
+    expect(["3", "1"].map(traitOf)).toEqual(["releasableVolume", "singleReplica"]);
   });
 });

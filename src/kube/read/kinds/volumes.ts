@@ -5,7 +5,7 @@
 
 import { driverOf, handleOf, MIGRATED_SOURCES } from "../../api/migrated-volumes.ts";
 import type { InTreeDisk, Volume } from "../../api/pods.ts";
-import { isNetworkStorage, isZoneLabel } from "../../api/provisioners.ts";
+import { isNetworkFileSystem, isZoneLabel } from "../../api/provisioners.ts";
 import type {
   AccessMode,
   ClaimSpec,
@@ -13,14 +13,16 @@ import type {
   CSIDriver,
   CSINode,
   CSIStorageCapacity,
-  LonghornSettings,
   PersistentVolume,
   PersistentVolumeClaim,
   StorageClass,
   TopologySelectorTerm,
   VolumeAttachment,
+  VolumeReplicas,
 } from "../../api/storage.ts";
 import type { Field } from "../field.ts";
+import type { ReadOptions } from "../read-options.ts";
+import type { StorageDriver } from "../storage-driver.ts";
 import { readNodeSelectorTerms } from "./affinity.ts";
 import { readLabelSelector, readMetadata } from "./metadata.ts";
 
@@ -94,7 +96,7 @@ function readStorage(storage: Field): bigint {
   return storage.present ? (storage.quantity() ?? 0n) : 0n;
 }
 
-export function readPersistentVolume(object: Field): PersistentVolume {
+export function readPersistentVolume(object: Field, { products }: ReadOptions): PersistentVolume {
   const metadata = readMetadata(object, "cluster");
   const spec = object.at("spec");
   spec.requireMapping("a volume's spec");
@@ -119,6 +121,7 @@ export function readPersistentVolume(object: Field): PersistentVolume {
       : {}),
     ...(required.checkMapping() ? { nodeAffinity: readNodeSelectorTerms(required) } : {}),
     ...(csi === undefined ? {} : { csi }),
+    ...(csi && isNetworkDriver(csi.driver, products.storageDrivers) && { isNetworkStorage: true }),
     // The phase defaults to Available, because the volume controller sets that phase on a new volume
     // immediately.
     phase: object
@@ -141,13 +144,15 @@ function readCsiSource(spec: Field): PersistentVolume["csi"] {
   return undefined;
 }
 
-export function readStorageClass(object: Field): StorageClass {
+export function readStorageClass(object: Field, { products: { storageDrivers } }: ReadOptions): StorageClass {
   const metadata = readMetadata(object, "cluster");
   const provisioner = object.at("provisioner").string();
-  const replication = replicationOf(provisioner, object.at("parameters"));
+  const parameters = object.at("parameters");
+  const isNetworkStorage = isNetworkDriver(provisioner, storageDrivers);
+  const replication =
+    isNetworkStorage && !isConfined(parameters, storageDrivers) ? "allZones" : diskReplicationOf(parameters);
   const allowedTopologies = object.at("allowedTopologies").list().map(readTopologyTerm);
-  const replicas = replicasOf({ provisioner, allowedTopologies }, replication, object.at("parameters"));
-  return {
+  const storageClass: StorageClass = {
     kind: "StorageClass",
     metadata,
     provisioner,
@@ -157,27 +162,29 @@ export function readStorageClass(object: Field): StorageClass {
     allowedTopologies,
     isDefault: DEFAULT_CLASS_ANNOTATIONS.some((key) => metadata.annotations[key] === "true"),
     ...(replication !== undefined && { replication }),
-    ...(replicas !== undefined && { replicas }),
-    ...(replicas?.product === "longhorn" && { longhorn: longhornParameters(object.at("parameters")) }),
+    ...(isNetworkStorage && { isNetworkStorage }),
   };
+  const [traits] = storageDrivers.flatMap((driver) => driver.traitsOf?.(provisioner, parameters) ?? []);
+  if (traits !== undefined) return { ...storageClass, ...traits };
+  const replicas = diskReplicasOf(storageClass, parameters);
+  return replicas === undefined ? storageClass : { ...storageClass, replicas };
 }
 
-/** The selector has the form `key:value;key:value`. */
-function longhornParameters(parameters: Field): LonghornSettings {
-  const text = String(parameters.at("shareManagerNodeSelector").value ?? "");
-  const pairs = Array.from(text.matchAll(/([^\s:;]+)\s*:\s*([^\s:;]*)/g), ([, key, value]) => [key, value]);
-  return pairs.length === 0 ? {} : { shareManagerNodeSelector: Object.fromEntries(pairs) };
+function isNetworkDriver(name: string, drivers: readonly StorageDriver[]): boolean {
+  return isNetworkFileSystem(name) || drivers.some(({ provisioners }) => provisioners.test(name));
+}
+
+/** Drivers share the names of such parameters, so each counts for every provisioner. */
+function isConfined(parameters: Field, drivers: readonly StorageDriver[]): boolean {
+  return drivers
+    .flatMap(({ confiningParameters = {} }) => Object.entries(confiningParameters))
+    .some(([key, values]) => values.test(String(parameters.at(key).value)));
 }
 
 /** Sources: CreateVolume in azuredisk-csi-driver and in gcp-compute-persistent-disk-csi-driver. */
-function replicationOf(provisioner: string, parameters: Field): StorageClass["replication"] {
+function diskReplicationOf(parameters: Field): StorageClass["replication"] {
   const has = (pattern: RegExp, ...keys: string[]): boolean =>
     keys.some((key) => pattern.test(String(parameters.at(key).value)));
-  // Ceph's block driver restricts a volume only if its class has a pool for each failure domain.
-  const isConstrained = has(/domainSegments/, "topologyConstrainedPools");
-  // With one replica, the data of Longhorn or Portworx is lost with its node.
-  const hasOneCopy = has(/^1$/, "numberOfReplicas", "repl");
-  if (isNetworkStorage(provisioner) && !isConstrained && !hasOneCopy) return "allZones";
   if (has(/^cloud_regional_disk_auto$/, "type")) return "allZones";
   if (has(/_ZRS$/i, "skuName", "skuname", "storageAccountType", "storageaccounttype")) return "allZones";
   const isRegional =
@@ -185,28 +192,21 @@ function replicationOf(provisioner: string, parameters: Field): StorageClass["re
   return isRegional ? "twoZones" : undefined;
 }
 
-/** For Longhorn and Portworx, `allowedTopologies` restricts the pods and not the replicas. */
-function replicasOf(
-  { provisioner, allowedTopologies }: Pick<StorageClass, "provisioner" | "allowedTopologies">,
-  replication: StorageClass["replication"],
+function diskReplicasOf(
+  { allowedTopologies, replication, isNetworkStorage }: StorageClass,
   parameters: Field,
-): StorageClass["replicas"] {
-  const text = (key: string): string => String(parameters.at(key).value ?? "");
-  const named = (zones: readonly string[]) => ({ zones, namesPlaces: zones.length > 0 });
-  const listed = text("zones").match(/[^\s,;]+/g) ?? [];
-  // A Direct Access volume is on an array, and not on the workers.
-  if (/\bportworx\b/.test(provisioner) && !text("backend").startsWith("pure_"))
-    return { product: "portworx", count: Number(/^[23]$/.exec(text("repl")) ?? 1), ...named(listed) };
-  if (/\blonghorn\b/.test(provisioner)) {
-    const count = Number(/^[1-9]\d*$/.exec(text("numberOfReplicas")) ?? 3);
-    const namesPlaces = count > 1 && text("replicaZoneSoftAntiAffinity") === "disabled";
-    return { product: "longhorn", count, zones: [], namesPlaces };
-  }
+): VolumeReplicas | undefined {
   const allowed = allowedTopologies.flat().flatMap(({ key, values }) => (isZoneLabel(key) ? values : []));
-  const places = named(allowed.length > 0 ? allowed : listed);
+  const zones = allowed.length > 0 ? allowed : listedZones(parameters);
+  const places = { zones, namesPlaces: zones.length > 0 };
   if (replication === "twoZones") return { product: "regionalDisk", count: 2, ...places };
-  const isDisk = replication === "allZones" && !isNetworkStorage(provisioner);
+  const isDisk = replication === "allZones" && !isNetworkStorage;
   return isDisk ? { product: "zoneRedundantDisk", count: 3, ...places } : undefined;
+}
+
+/** Returns the names in the parameter `zones` of a class. */
+export function listedZones(parameters: Field): string[] {
+  return String(parameters.at("zones").value ?? "").match(/[^\s,;]+/g) ?? [];
 }
 
 function readTopologyTerm(term: Field): TopologySelectorTerm {

@@ -1,7 +1,7 @@
 /** Placeholders for the PriorityClasses and storage objects that the manifests use but do not define. */
 import { counted } from "../../../base/text-table.ts";
 import type { KubernetesObject } from "../../../kube/api/objects.ts";
-import { isNetworkStorage, isZoneLabel } from "../../../kube/api/provisioners.ts";
+import { isZoneLabel } from "../../../kube/api/provisioners.ts";
 import type { Mapping } from "../../../kube/read/operators/manifest.ts";
 import { assumedStorage } from "../../../kube/read/storage.ts";
 import { SYSTEM_PRIORITY_CLASSES } from "../../../kube/rules/admission.ts";
@@ -48,7 +48,7 @@ export function placeholdersPart({ objects, given, provider }: ClusterFacts): Co
 
 function isWithoutTopology(object: KubernetesObject): boolean {
   if (object.kind === "StorageClass")
-    return isNetworkStorage(object.provisioner) && object.allowedTopologies.length === 0;
+    return object.isNetworkStorage === true && object.allowedTopologies.length === 0;
   return (
     object.kind === "PersistentVolume" &&
     !object.nodeAffinity &&

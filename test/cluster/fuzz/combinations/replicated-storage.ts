@@ -1,5 +1,5 @@
 /** The feature for a StorageClass whose replicas have places. */
-import { LONGHORN_DELETION_POLICIES } from "../../../../src/kube/api/storage.ts";
+import { DELETION_POLICIES } from "../../../../src/products/longhorn/settings.ts";
 import type { Draft } from "./draft.ts";
 
 export const REPLICATED_STORAGE = {
@@ -47,7 +47,7 @@ export const REPLICATED_STORAGE = {
       if (product.provisioner !== "driver.longhorn.io") return;
       claim.accessModes = [d.pick(["ReadWriteOnce", "ReadWriteMany"])];
       const settings = {
-        "node-down-pod-deletion-policy": d.pick(LONGHORN_DELETION_POLICIES),
+        "node-down-pod-deletion-policy": d.pick(DELETION_POLICIES),
         "rwx-volume-fast-failover": d.pick(["true", "false"]),
       };
       for (const [name, value] of Object.entries(settings))

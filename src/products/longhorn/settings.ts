@@ -1,10 +1,25 @@
 /** Reads Longhorn's global settings. Source: "Customizing Default Settings" in Longhorn's documentation. */
 
 import { valueAt } from "../../base/units/plain-data.ts";
-import { LONGHORN_DELETION_POLICIES, type LonghornSettings } from "../api/storage.ts";
-import { groupOf } from "./api-groups.ts";
-import { Problems } from "./problems.ts";
-import { readYaml } from "./yaml-reader.ts";
+import type { Labels } from "../../kube/api/metadata.ts";
+import { groupOf } from "../../kube/read/api-groups.ts";
+import { Problems } from "../../kube/read/problems.ts";
+import { readYaml } from "../../kube/read/yaml-reader.ts";
+
+export const DELETION_POLICIES = [
+  "do-nothing",
+  "delete-statefulset-pod",
+  "delete-deployment-pod",
+  "delete-both-statefulset-and-deployment-pod",
+] as const;
+export type DeletionPolicy = (typeof DELETION_POLICIES)[number];
+
+/** Longhorn's global settings, and a parameter of the class. */
+export interface LonghornSettings {
+  readonly nodeDownPodDeletionPolicy?: DeletionPolicy | undefined;
+  readonly rwxVolumeFastFailover?: boolean | undefined;
+  readonly shareManagerNodeSelector?: Labels | undefined;
+}
 
 /** The name of each setting, by its key in the `defaultSettings` of the Helm chart. */
 export const LONGHORN_NAMES = {
@@ -38,7 +53,7 @@ export function longhornSettingsIn(manifests: readonly unknown[]): LonghornSetti
       manifests.filter((one) => sourceOf(one) === source).map((one) => String(read(one, key))),
     );
   const policy = valuesOf("nodeDownPodDeletionPolicy")
-    .flatMap((value) => LONGHORN_DELETION_POLICIES.filter((one) => one === value))
+    .flatMap((value) => DELETION_POLICIES.filter((known) => known === value))
     .at(-1);
   const isFast = valuesOf("rwxVolumeFastFailover").findLast((one) => one === "true" || one === "false");
   return {

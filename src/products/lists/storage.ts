@@ -1,0 +1,8 @@
+// Generated from src/products/*/storage.ts by npm run docs.
+import { STORAGE as longhorn } from "../longhorn/storage.ts";
+import { STORAGE as portworx } from "../portworx/storage.ts";
+
+export const STORAGE_BY_PRODUCT = {
+  longhorn,
+  portworx,
+};

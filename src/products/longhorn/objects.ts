@@ -1,0 +1,19 @@
+import type { ProductObjects } from "../../kube/read/products.ts";
+import { traitsOf, withSettings } from "./classes.ts";
+import { hasLonghornSettings, longhornSettingsIn, reducedLonghornSettings } from "./settings.ts";
+
+export const OBJECTS: ProductObjects = {
+  storageDriver: {
+    provisioners: /\blonghorn\b/i,
+    // With one replica, the data is lost with its node.
+    confiningParameters: { numberOfReplicas: /^1$/ },
+    traitsOf,
+    globalSettings: {
+      areIn: hasLonghornSettings,
+      appliedTo: (storageClass, manifests) => withSettings(storageClass, longhornSettingsIn(manifests)),
+    },
+  },
+  reducer: {
+    membersOf: (manifest) => (hasLonghornSettings(manifest) ? reducedLonghornSettings(manifest) : undefined),
+  },
+};
