@@ -9,8 +9,8 @@ import type { FailureModel } from "../src/cluster/model/failures.ts";
 import type { Model } from "../src/cluster/model/model.ts";
 import type { SuccessHistory } from "../src/cluster/requests/success-history.ts";
 import type { PodRecord } from "../src/cluster/store/records.ts";
-import type { SimplificationFacts } from "../src/outages/simplification-facts.ts";
 import type { TrialFacts } from "../src/outages/trial-facts.ts";
+import type { SimplificationFacts } from "../src/simplifications/lists/evidence.ts";
 import { layOutTopology } from "../src/topology/topology.ts";
 
 type Whole = string | number | bigint | boolean | ReadonlyMap<unknown, unknown> | ReadonlySet<unknown>;
@@ -235,14 +235,14 @@ export const NO_SIMPLIFICATIONS: SimplificationFacts = {
   accepted: [],
   stores: [],
   calls: [],
-  undetected: [],
+  evidence: {},
   slowdowns: [],
   links: [],
   users: [],
   withLoad: [],
-  autoscalers: [],
-  latencyBounds: [],
 };
+
+export const NO_EVIDENCE = { evidence: [], facts: NO_SIMPLIFICATIONS, measured: undefined };
 
 /** A run of 20 minutes, without a warm-up and without etcd. */
 export function trialFacts(fields: Partial<TrialFacts> = {}): TrialFacts {

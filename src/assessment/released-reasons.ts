@@ -43,6 +43,9 @@ export type ReleasedReason =
   | { [Kind in keyof MergedKinds]: UnmergedReason<Kind> }[keyof MergedKinds]
   | (Pick<Reason<"unchallenged">, "kind" | "of" | "failure" | "candidate"> & { readonly variant?: number });
 
+type PrintedReason =
+  Exclude<ReleasedReason, { readonly kind: "simplification" }> | Omit<Reason<"simplification">, "id">;
+
 type UnmergedReason<Kind extends keyof MergedKinds> = { readonly kind: Kind } & Omit<
   Reason<MergedKinds[Kind]["kind"]> & Pick<MergedKinds[Kind], "about">,
   "kind" | "about"
@@ -94,6 +97,14 @@ function currentReason(released: ReleasedReason): Reason {
   return (isMerged(kind) ? { ...MERGED_KINDS[kind], ...details } : released) as Reason;
 }
 
+/** The id of a reliance joins it with the doubts (doubts/findings.ts), which is done before anything is printed. */
+function printedReason(reason: Reason): PrintedReason {
+  const released = releasedReason(reason);
+  if (released.kind !== "simplification") return released;
+  const { id: _id, ...printed } = released;
+  return printed;
+}
+
 function releasedOmission({ kind: _kind, of: _of, cause, ...details }: Reason<"unchallenged">) {
   return { kind: cause, ...details } as ReleasedOmission;
 }
@@ -104,7 +115,10 @@ function currentOmission({ kind, ...details }: ReleasedOmission): Reason<"unchal
 
 // The tables say where data has reasons.
 
-const REASON = new Conversion(releasedReason, currentReason);
+const STORED_REASON = new Conversion(releasedReason, currentReason);
+const REASON = new Conversion(printedReason, (): Reason => {
+  throw new Error("a printed reason is never read");
+});
 
 /** A challenge's record, and a plan. */
 export const WITH_OMISSION = { omission: new Conversion(releasedOmission, currentOmission) } as const;
@@ -114,8 +128,11 @@ const SCENARIO_RESULTS = { ...WITH_OMISSION, ...WITH_UNMODELLED, ...WITH_ASSUMPT
 /** An answer, a comparison with a drill, and the result of a node count. */
 export const WITH_JUDGEMENT = { judgement: { reasons: REASON, uncovered: REASON } } as const;
 
-/** The outcome of a policy, which a study stores in the column `outcomeJson`, and the parts of a plan. */
-export const WITH_REASONS = { reasons: REASON.underKey("doubts") } as const;
+/** The outcome of a policy, which a study stores in the column `outcomeJson`. */
+export const WITH_STORED_REASONS = { reasons: STORED_REASON.underKey("doubts") } as const;
+
+/** The parts of a plan. */
+const WITH_REASONS = { reasons: REASON.underKey("doubts") } as const;
 
 /** What plan.json has of a plan of nodes, besides its answer. */
 export const PLAN_REPORT = {
@@ -127,7 +144,7 @@ export const PLAN_REPORT = {
 } as const;
 
 /** What the journal of the search for designs stores. */
-export const DESIGN_TRIAL = { judged: WITH_REASONS } as const;
+export const DESIGN_TRIAL = { judged: WITH_STORED_REASONS } as const;
 
 /** What a shard of a scenario or of a comparison of layouts stores besides its runs. */
 export const SHARD_SETUP = {

@@ -149,16 +149,17 @@ export function scenarioResultsOf(
   result: CompactResult,
   verdicts: readonly Verdict[],
   question: string,
-  { model, policies, assumptions = [], unmodelled, declaredMetrics = [], countsRounds }: ScenarioModel,
+  compiled: ScenarioModel,
   placements?: PlacementFindings,
   hasBusyMargin = false,
 ): ScenarioResults {
+  const { model, policies, assumptions = [], unmodelled, declaredMetrics = [], countsRounds } = compiled;
   const { header, replications, summary } = result;
   const comparison = withConstantsSignificant(result.comparison);
   const placeholders = placeholdersOf(model);
   const rankings = policyRankings(header.policies, summary, declaredMetrics, placeholders);
   const separateFailures = separateFailuresOf(model);
-  const trialFacts = hasBusyMargin ? withBusyMargin(trialFactsOf(model)) : trialFactsOf(model);
+  const trialFacts = hasBusyMargin ? withBusyMargin(trialFactsOf(compiled)) : trialFactsOf(compiled);
   const sources = { ...trialFacts, runs: replications, verdicts, placements };
   return rankedUnderWorstFailures(
     {

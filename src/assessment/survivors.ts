@@ -27,11 +27,11 @@ import type { LoadAnswer, LossFit, StateLoad, Survivors } from "../outages/survi
 import type { TrialFacts } from "../outages/trial-facts.ts";
 import type { FailureOutcome } from "../outages/types.ts";
 import { calibrationOf } from "../scenario/busy/calibration.ts";
+import { isUnlimited } from "../simplifications/shared/busy-limit.ts";
+import { failuresOf } from "../simplifications/shared/run-queries.ts";
 import { NOTICEABLE_FRACTION_MIN, overloadPeriodsIn } from "./judgement/overload-periods.ts";
 import { overloadsIn } from "./judgement/run-reasons.ts";
 import type { ScenarioResults } from "./scenario-results.ts";
-import { isUnlimited } from "./simplifications/busy-limit.ts";
-import { failuresOf } from "./simplifications/run-queries.ts";
 
 /** The answers of the placement test under one policy. */
 export interface LossFits {

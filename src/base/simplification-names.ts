@@ -1,4 +1,6 @@
-/** The rows of assessment/simplifications/table.ts. A scenario can accept each by its name. */
+// Generated from src/simplifications/*.ts by npm run docs.
+
+/** They are in the order of their ranks. A scenario can accept each by its name. */
 export const SIMPLIFICATION_NAMES = [
   "survivingVolume",
   "emptyVolume",
@@ -54,3 +56,33 @@ export const SIMPLIFICATION_NAMES = [
 ] as const;
 
 export type SimplificationName = (typeof SIMPLIFICATION_NAMES)[number];
+
+/** The kinds of warning about the input that a simplification takes to the verdict. */
+export type SimplifiedWarning =
+  | "unplacedReplicas"
+  | "uncalledExternal"
+  | "noReachablePort"
+  | "autoscalerFlag"
+  | "missingObject"
+  | "missingLoadBalancer"
+  | "wrongPort"
+  | "blockedPort"
+  | "blockedLookups"
+  | "differentRouting"
+  | "differentRetries"
+  | "unsimulatedBackend"
+  | "networkLimit"
+  | "unofferedStandby"
+  | "missingStore"
+  | "writingReplica"
+  | "readerEndpoint"
+  | "instanceEndpoint"
+  | "schedulerExtension"
+  | "unpreparedPlugin"
+  | "unlistedFile"
+  | "missingCertificate"
+  | "refusedObject"
+  | "operatorSecurity"
+  | "blockingPolicy"
+  | "missingPrice"
+  | "failureInWarmUp";

@@ -8,7 +8,6 @@
  * The answer depends only on the files. A shard stores it for `seatrial merge`.
  */
 
-import { overlapping, turnsOf } from "../assessment/challenge/failure-runs.ts";
 import type { LossFits } from "../assessment/survivors.ts";
 import { present } from "../base/assert.ts";
 import { hasTrait } from "../base/failures/failure-kinds.ts";
@@ -23,6 +22,7 @@ import { modelForPolicy } from "../cluster/under-policy.ts";
 import type { FollowUpOptions } from "../experiments/execution/kind.ts";
 import { topControllers } from "../kube/rules/snapshot/workloads.ts";
 import { subjectOf } from "../kube/rules/workload-kinds.ts";
+import { overlapping, turnsOf } from "../outages/failure-turns.ts";
 import type { NamedLoss } from "../outages/survivals.ts";
 import type { LossFit } from "../outages/survivor-types.ts";
 import { podKey } from "../placement/cluster.ts";

@@ -1,6 +1,7 @@
 /** Reads and compiles the whole input once, to learn what the trials must know about it. */
 
 import { type Assumption, unconditional } from "../base/assumption.ts";
+import type { EvidenceByName } from "../base/evidence.ts";
 import { newOmission, type Omission, type Problem } from "../base/problem.ts";
 import { isMapping, valueAt } from "../base/units/plain-data.ts";
 import type { Model } from "../cluster/model/model.ts";
@@ -47,6 +48,7 @@ export interface CheckedCluster {
   readonly manifestOf: (object: KubernetesObject) => unknown;
   readonly own: OwnFields;
   readonly model: Model;
+  readonly evidence: EvidenceByName | undefined;
   /** The label that marks each add-on of the provider, by its subject. */
   readonly addOns: ReadonlyMap<string, string>;
   readonly otherSchedulers: OtherSchedulers;
@@ -155,7 +157,7 @@ function compileWhole(
   name: string,
   facts: ClusterFacts,
   read: readonly KubernetesObject[],
-): Pick<CheckedCluster, "model" | "otherSchedulers" | "assumptions" | "omissions"> {
+): Pick<CheckedCluster, "model" | "evidence" | "otherSchedulers" | "assumptions" | "omissions"> {
   const { cluster, document } = facts.own;
   const file = document?.file ?? SETTINGS_FILE;
   const described = combined(PARTS.map((part) => part(facts)));
@@ -179,6 +181,7 @@ function compileWhole(
   }
   return {
     model: compiled.model,
+    evidence: compiled.evidence,
     otherSchedulers: otherSchedulersOf(
       compiled.model.objects,
       compiled.policies.flatMap(({ profiles }) => profiles),

@@ -8,16 +8,20 @@
  * | 0.4.0 | The outcomes of its runs, the challenges, and the metrics before a failure | Unknown, with a warning |
  * | 0.5.0 | `searches`, `needs` and `simulated` in a challenge, and `isMinor` in a reason | Completed below |
  * | 0.6.0 | The placement and the witness of an untried placement | Unknown |
+ * | 0.6.0 | The id of a reliance and of a settled doubt | The sentence, by which those releases joined them |
  *
  * What a release did not measure stays unknown, because any value could turn it into a good result. For example, a run without
  * an outcome may have lost data, so it does not get an empty list of reasons.
  *
  * The tables need no change. Releases have only appended columns, and a missing cell is read like an empty one.
  */
+
 import type { PlacementFindings, Risk, RiskFix } from "../assessment/challenge/risks.ts";
 import type { ChallengedVariant } from "../assessment/choice/variants/assess-variants.ts";
+import type { SettledDoubt } from "../assessment/doubts/findings.ts";
 import type { PolicyOutcome } from "../assessment/judgement/judge.ts";
 import type { Reason } from "../assessment/judgement/reasons.ts";
+import type { Reliance } from "../assessment/judgement/reliances.ts";
 import type { ExperimentHead } from "../experiments/execution/kind.ts";
 
 /** For the runs of a study that requires something, if they have no outcome. */
@@ -38,8 +42,14 @@ interface StoredRisk extends WithOptional<Omit<Risk, "fix">, "needs"> {
   readonly fix: WithOptional<RiskFix, "simulated"> | null;
 }
 
-interface StoredFindings extends WithOptional<Omit<PlacementFindings, "risks">, "searches"> {
+interface StoredSettledDoubt extends SettledDoubt {
+  /** The sentence of the uses that it is about. */
+  readonly use?: string;
+}
+
+interface StoredFindings extends WithOptional<Omit<PlacementFindings, "risks" | "settled">, "searches"> {
   readonly risks: readonly StoredRisk[];
+  readonly settled?: readonly StoredSettledDoubt[];
 }
 
 /** An item of placements.json. */
@@ -49,8 +59,23 @@ export interface StoredChallenge extends Omit<ChallengedVariant, "findings"> {
 
 /** Without `searches`, nothing is known to have been searched. */
 export function migratedChallenge(challenge: StoredChallenge): ChallengedVariant {
-  const { risks, searches = [] } = challenge.findings;
-  return { ...challenge, findings: { ...challenge.findings, risks: risks.map(migratedRisk), searches } };
+  const { risks, searches = [], settled, open } = challenge.findings;
+  const findings = {
+    ...challenge.findings,
+    risks: risks.map(migratedRisk),
+    searches,
+    ...(settled && { settled: settled.map(migratedSettledDoubt) }),
+    ...(open && { open: open.map((doubt) => ({ ...doubt, reliance: migratedReliance(doubt.reliance) })) }),
+  };
+  return { ...challenge, findings };
+}
+
+function migratedSettledDoubt({ use, ...doubt }: StoredSettledDoubt): SettledDoubt {
+  return use === undefined ? doubt : { ...doubt, id: use };
+}
+
+function migratedReliance<Stored extends WithOptional<Reliance, "id">>(reliance: Stored): Stored & Reliance {
+  return { ...reliance, id: reliance.id ?? reliance.text };
 }
 
 /** Release 0.5.0 simulated every fix that it reported. */
@@ -66,5 +91,6 @@ export function migratedOutcome<Outcome extends Pick<PolicyOutcome, "reasons">>(
 
 /** Release 0.5.0 marked a minor state by listing the Services that would show its harm. */
 function migratedReason(reason: Reason): Reason {
+  if (reason.kind === "simplification") return migratedReliance(reason);
   return reason.kind === "badState" && "measuredBy" in reason ? { ...reason, isMinor: true } : reason;
 }

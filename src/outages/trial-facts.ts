@@ -28,8 +28,12 @@ import {
   type EnclosingPlace,
   enclosingPlaces,
 } from "../scenario/failure-classes.ts";
+import {
+  type ModelWithEvidence,
+  type SimplificationFacts,
+  simplificationFactsOf,
+} from "../simplifications/lists/evidence.ts";
 import { getsHelp, settlingUs, withoutRunbooks } from "./settling.ts";
-import { type SimplificationFacts, simplificationFactsOf } from "./simplification-facts.ts";
 import { type RunbookTimes, runbookTimesIn } from "./slow-runbooks.ts";
 import type { MachinesTried } from "./types.ts";
 import { type UnfencedReturn, unfencedReturnsIn } from "./unfenced-returns.ts";
@@ -118,7 +122,8 @@ export interface FailureFacts {
   readonly untestedStores: readonly string[];
 }
 
-export function trialFactsOf(model: Model): TrialFacts {
+export function trialFactsOf(compiled: ModelWithEvidence): TrialFacts {
+  const { model } = compiled;
   const waysBack = waysBackIn(model);
   const runbookTimes = runbookTimesIn(model);
   const unfencedReturns = unfencedReturnsIn(model);
@@ -143,7 +148,7 @@ export function trialFactsOf(model: Model): TrialFacts {
     ...(runbookTimes && { runbookTimes }),
     ...(unfencedReturns.length > 0 && { unfencedReturns }),
     failures: failureFactsOf(model),
-    simplifications: simplificationFactsOf(model),
+    simplifications: simplificationFactsOf(compiled),
     ...(model.failures.some(({ sampleOf }) => sampleOf) && { selection: machinesTried(model) }),
   };
 }

@@ -1,6 +1,5 @@
 /** Says whether the remaining nodes hold the workloads, and whether the survivors carry the load (assessment/survivors.ts). */
 
-import { CAPACITY_MIN } from "../assessment/simplifications/busy-limit.ts";
 import { overloadWeightOf } from "../assessment/survivors.ts";
 import { amountText, percentText } from "../base/metrics/metric-text.ts";
 import { type Bottleneck, fractionText } from "../base/metrics/remaining-capacity.ts";
@@ -9,6 +8,7 @@ import { capitalised, inClustersText, listText, nameText } from "../base/words.t
 import type { LoadAnswer } from "../outages/survivor-types.ts";
 import type { CarriedLoad } from "../outages/timeline-types.ts";
 import type { FailureOutcome } from "../outages/types.ts";
+import { CAPACITY_MIN } from "../simplifications/shared/busy-limit.ts";
 import { STATE_PHRASES } from "./state-text.ts";
 import { whenText } from "./summary/objective-text.ts";
 import type { Summary } from "./summary/types.ts";

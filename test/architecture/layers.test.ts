@@ -141,18 +141,41 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     "etcd/versions.ts",
     "etcd/standalone/model.ts",
     "etcd/standalone/released-kinds.ts",
+    // The compiler asks each simplification for its evidence.
+    "simplifications/lists",
   ],
   "scenario/init": [...MODEL, "scenario", "outages/settling.ts"],
+  // These files of `outages` read only the model, so they close no cycle when the modules load.
+  simplifications: [
+    ...MODEL,
+    "scenario",
+    "outages/settling.ts",
+    "outages/failure-turns.ts",
+    "outages/unfenced-returns.ts",
+  ],
   ...Object.fromEntries(
     ANALYSES.map((folder, index) => [
       folder,
-      [...MODEL, "scenario", ...ANALYSES.slice(0, index), ...(STORE_TEXT.includes(folder) ? [PHRASES] : [])],
+      [
+        ...MODEL,
+        "scenario",
+        "simplifications",
+        ...ANALYSES.slice(0, index),
+        ...(STORE_TEXT.includes(folder) ? [PHRASES] : []),
+      ],
     ]),
   ),
   // Opening a scenario loads the renderer on demand, which closes no cycle when the modules load.
   experiments: [...MODEL, "scenario", "repository/scenario-sources.ts"],
   // The screening of losses places pods without time. These files import no analysis, so they close no cycle.
-  outages: [...MODEL, "scenario", "experiments", "placement/cluster.ts", "placement/small-losses.ts"],
+  outages: [
+    ...MODEL,
+    "scenario",
+    "simplifications/lists",
+    "experiments",
+    "placement/cluster.ts",
+    "placement/small-losses.ts",
+  ],
   // Placing pods and explaining why one is Pending need no simulation and no files. Only these sub-folders read a scenario.
   placement: [...OBJECTS, ...RANDOM, "kube", "policies"],
   snapshot: [...OBJECTS, ...RANDOM, "kube", "policies", "placement", "outages/diagnosis", CONSTRAINTS],
@@ -170,7 +193,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   ),
   // Some analyses import it, so it imports none of those, and no other part of `report`.
   [PHRASES]: [...OBJECTS, "outages", "remedies/list"],
-  report: [...MODEL, "scenario", ...ANALYSES, PHRASES],
+  report: [...MODEL, "scenario", "simplifications", ...ANALYSES, PHRASES],
   "report/ui": [WORKLOAD_KINDS, "base", "report", "assessment/choice/layouts/layout-sketch.ts"],
   "app/experiments": [...MODEL, "scenario", ...ANALYSES, "report"],
   "app/web": LIBRARY,
@@ -182,6 +205,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
 /** What a layer may import in addition if it uses only types, which cannot close a cycle when the modules load. */
 const MAY_IMPORT_TYPES: Readonly<Record<string, readonly string[]>> = {
   [PHRASES]: ["assessment/judgement"],
+  simplifications: ["outages", "remedies"],
 };
 
 /** The files and folders that may import each dependency and each module of Node.js. */
@@ -206,7 +230,8 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "scenario/applications/partitions.ts",
     "scenario/applications/settings/row.ts",
     "scenario/applications/settings/table.ts",
-    "assessment/simplifications/store-settings.ts",
+    "simplifications",
+    "outages/failure-turns.ts",
     "cluster/results/skew.ts",
     "assessment/choice/policies/planned-results.ts",
     "outages/loss-screening.ts",

@@ -50,6 +50,13 @@ describe("the start-up of a command", () => {
     expect(loadedWith(name)).not.toContain("src/cluster/cluster.ts");
   });
 
+  it("loads the simplifications without the compiler, the simulator or the fixes", () => {
+    const loaded = loadedWith("simplifications/lists/evidence");
+    expect(loaded).toContain("src/simplifications/kept-backup.ts");
+    const later = /^src\/(scenario\/compile\/compile\.ts|cluster\/cluster\.ts|remedies\/|assessment\/)/;
+    expect(loaded.filter((path) => later.test(path))).toEqual([]);
+  });
+
   it.each(["app/experiments/open", "app/cli/commands/init", "app/cli/commands/plan"])(
     "%s does not load the libraries for workbooks",
     (name) => {

@@ -6,8 +6,9 @@ import {
   DESIGN_TRIAL,
   type ReleasedOmission,
   type ReleasedReason,
+  WITH_JUDGEMENT,
   WITH_OMISSION,
-  WITH_REASONS,
+  WITH_STORED_REASONS,
 } from "../../src/assessment/released-reasons.ts";
 import { withCurrentNames, withFormerNames } from "../../src/base/translation.ts";
 import type { Objective } from "../../src/scenario/objectives.ts";
@@ -36,9 +37,12 @@ const released = (kind: string): ReleasedReason =>
   ({ kind, of: "cluster", ...DETAILS[kind], failure: "west", candidate: "spread" }) as ReleasedReason;
 
 const read = (doubts: readonly ReleasedReason[]): readonly Reason[] =>
-  withCurrentNames<{ reasons: readonly Reason[] }, typeof WITH_REASONS>({ doubts }, WITH_REASONS).reasons;
+  withCurrentNames<{ reasons: readonly Reason[] }, typeof WITH_STORED_REASONS>(
+    { doubts },
+    WITH_STORED_REASONS,
+  ).reasons;
 
-const written = (reasons: readonly Reason[]) => withFormerNames({ reasons }, WITH_REASONS).doubts;
+const written = (reasons: readonly Reason[]) => withFormerNames({ reasons }, WITH_STORED_REASONS).doubts;
 
 describe("a released reason", () => {
   it.each(RELEASED_KINDS)("of the kind %s is read, and written again byte for byte", (kind) => {
@@ -105,7 +109,21 @@ it("an object that a result has twice stays one object", () => {
   const outcome = { reasons: read([released("openLoss")]) };
   const { best, all } = withFormerNames(
     { best: outcome, all: [outcome] },
-    { best: WITH_REASONS, all: WITH_REASONS },
+    { best: WITH_STORED_REASONS, all: WITH_STORED_REASONS },
   );
   expect(all[0]).toBe(best);
+});
+
+it("stores the id of a reliance, but does not print it", () => {
+  const printed = {
+    kind: "simplification",
+    name: "keptLog",
+    of: "db",
+    text: "",
+    metrics: [],
+    field: "",
+  } as const;
+  const reasons: Reason[] = [{ ...printed, id: "db" }];
+  expect(read(written(reasons))).toEqual(reasons);
+  expect(withFormerNames({ judgement: { reasons } }, WITH_JUDGEMENT).judgement.reasons).toEqual([printed]);
 });

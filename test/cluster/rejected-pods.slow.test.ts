@@ -2,16 +2,9 @@ import { describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.ts";
 import { simulate } from "../../src/cluster/simulate.ts";
 import { diagnoseOutage } from "../../src/outages/diagnosis/diagnose.ts";
-import {
-  CLUSTERS,
-  loseCity,
-  specOf,
-  steps,
-  WEB,
-  web,
-} from "../assessment/simplifications/simplification-cases.ts";
 import { app, company } from "../outages/company.ts";
 import { object, pod } from "../scenario/evidence/objects.ts";
+import { CLUSTERS, loseCity, specOf, steps, WEB, web } from "../simplifications/simplification-cases.ts";
 
 const enforcing = (level: string) => ({
   apiVersion: "v1",

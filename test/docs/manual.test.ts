@@ -50,6 +50,7 @@ describe("the manual", () => {
     // These references have an index of their own.
     const parts = Object.entries({
       "check.md": "docs/rules/",
+      "simplifications.md": "docs/simplifications/",
       "built-in-models.md": "docs/products/",
       "scenario.md": "docs/reference/scenario-",
       "output-files.md": "docs/reference/output-",

@@ -7,6 +7,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { EXIT } from "../../src/app/cli/exit.ts";
 import { METRICS } from "../../src/base/metrics/metric-table.ts";
+import { SIMPLIFICATION_NAMES } from "../../src/base/simplification-names.ts";
 import { RULE_NAMES } from "../../src/check/rules/list.ts";
 import { builtInModelsReference } from "../../tools/docs/built-in-models.ts";
 import { rulePage, ruleTable } from "../../tools/docs/check-rules.ts";
@@ -25,7 +26,11 @@ import { presetProcedures } from "../../tools/docs/procedures.ts";
 import { PRODUCTS, productPage } from "../../tools/docs/products.ts";
 import {
   doubtsReference,
+  factsReference,
+  fileNameOf,
+  simplificationPage,
   simplificationsReference,
+  simplifiedWarningsReference,
   warningsReference,
 } from "../../tools/docs/simplifications.ts";
 
@@ -46,9 +51,11 @@ const PAGES: Record<string, () => Sections | Promise<Sections>> = {
   "built-in-models.md": builtInModelsReference,
   "procedures.md": () => ({ procedures: presetProcedures() }),
   "simplifications.md": () => ({
+    facts: factsReference(),
     doubts: doubtsReference(),
     simplifications: simplificationsReference(),
     warnings: warningsReference(),
+    "simplified-warnings": simplifiedWarningsReference(),
   }),
 };
 
@@ -79,6 +86,15 @@ describe("the reference", () => {
       await expect(productPage(product)).toMatchFileSnapshot(`../../docs/products/${product.name}.md`);
     const pages = PRODUCTS.map(({ name }) => `${name}.md`);
     expect(readdirSync("docs/products").filter((page) => !pages.includes(page))).toEqual([]);
+  });
+
+  it("has an up-to-date page for every simplification, and for no other", async () => {
+    for (const name of SIMPLIFICATION_NAMES)
+      await expect(simplificationPage(name)).toMatchFileSnapshot(
+        `../../docs/simplifications/${fileNameOf(name)}.md`,
+      );
+    const pages = SIMPLIFICATION_NAMES.map((name) => `${fileNameOf(name)}.md`);
+    expect(readdirSync("docs/simplifications").filter((page) => !pages.includes(page))).toEqual([]);
   });
 
   it("lists nested commands and their options, but no hidden alias", async () => {

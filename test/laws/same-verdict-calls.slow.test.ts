@@ -6,9 +6,9 @@
 import { RandomStreams, shuffled } from "../../src/engine/random.ts";
 import { limitSamples } from "../assessment/challenge/few-samples.ts";
 import { resultOf, specOf, spread, ZONE } from "../assessment/challenge/support.ts";
-import { STARTS_IN_A } from "../assessment/simplifications/simplification-cases.ts";
 import { app } from "../outages/company.ts";
 import { pod } from "../scenario/evidence/objects.ts";
+import { STARTS_IN_A } from "../simplifications/simplification-cases.ts";
 import { type Finding, testLaw } from "./law.ts";
 
 const SERVICES = ["s0", "s1", "s2", "s3", "s4"];

@@ -161,7 +161,7 @@ describe("the standard failures", () => {
       failures: [failureModel(...failure)],
       data: [{ of: DB, source: { centre: 1, copies: [] } }, { of: "etcd" }],
     });
-    expect(trialFactsOf(model)).toMatchObject({
+    expect(trialFactsOf({ model })).toMatchObject({
       hasEtcd: true,
       hasArrivals: false,
       failures: [{ untestedStores }],
@@ -330,14 +330,14 @@ describe("the time to settle", () => {
       },
       failures: [0, 1].map((node) => failureModel("power", [{ kind: "node", node }])),
     });
-    expect(trialFactsOf(model).failures?.map((one) => one.getsHelp)).toEqual([false, true]);
+    expect(trialFactsOf({ model }).failures?.map((one) => one.getsHelp)).toEqual([false, true]);
   });
 
   it("uses the longest grace period, also if an operator sets it later", () => {
     const actors = [
       { trigger: { kind: "at" }, steps: [{ kind: "reconfigure", nodeMonitorGracePeriodUs: seconds(160) }] },
     ] as const;
-    expect([addedMinutes({ actors }), trialFactsOf(modelWith({ actors })).graceUs]).toEqual([
+    expect([addedMinutes({ actors }), trialFactsOf({ model: modelWith({ actors }) }).graceUs]).toEqual([
       3,
       seconds(160),
     ]);

@@ -1,4 +1,5 @@
 /** The diagnosis of each design asks for its fix, and a simulation shows that the fix helps. */
+
 import { afterAll, expect, it } from "vitest";
 import { assess } from "../../src/assessment/assess.ts";
 import { needsOf } from "../../src/assessment/fixes/needs.ts";
@@ -10,6 +11,7 @@ import { sumOf } from "../../src/base/units/lists.ts";
 import { ChangeSet, changeText } from "../../src/remedies/fixes/change-set.ts";
 import { FIXES } from "../../src/remedies/fixes/table.ts";
 import { Workspace } from "../app/cli/harness.ts";
+import { warnedIn } from "../simplifications/evidence.ts";
 import {
   LACKS_CONFIG_MAP,
   onePodStore,
@@ -95,7 +97,8 @@ it("creates the ConfigMap that a standby lacks, which ends the doubt", async () 
     present(FIXES.missingObjects.alternatives[0], "it has an alternative"),
   );
   const fixed = await present(candidate, "it applies").files.compile();
-  expect([model, fixed.compiled.model].map(({ inputDoubts = [] }) => inputDoubts.length)).toEqual([1, 0]);
+  const { compiled } = await original.files.compile();
+  expect([compiled, fixed.compiled].map((version) => warnedIn(version).length)).toEqual([1, 0]);
 });
 
 it.each([

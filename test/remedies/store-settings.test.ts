@@ -5,7 +5,9 @@ import { failoverFacts } from "../../src/cluster/results/store-traits.ts";
 import { diagnose } from "../../src/outages/diagnosis/diagnose.ts";
 import { needsFor } from "../../src/remedies/list/list.ts";
 import { Workspace } from "../app/cli/harness.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
 import { causeRow } from "../hand-made.ts";
+import { harmfulSettingsIn } from "../simplifications/evidence.ts";
 import { type Asked, candidatesIn } from "./situations.ts";
 import { AT_AN_INSTANCE, classicQueues, cloudNativePg, DB, onePriority, scenario } from "./store-designs.ts";
 
@@ -60,9 +62,10 @@ describe("a setting of a store", () => {
 
   it("that is a doubt is gone once it is corrected", async () => {
     const text = scenario(classicQueues, { applications: { rules: [{ of: DB, profile: "rabbitmq" }] } });
-    const { before, after } = await modelsOf(text, { fix: "storeSetting", subject: DB });
-    expect(before.storeRisks?.map(({ harms }) => harms)).toEqual(["requests", "data"]);
-    expect(after.map(({ storeRisks }) => storeRisks)).toEqual([undefined]);
+    const { candidates } = await candidatesIn(workspace, text, { fix: "storeSetting", subject: DB });
+    const after = await Promise.all(candidates.map(({ candidate }) => candidate.files.compile()));
+    expect(harmfulSettingsIn(compiledOf(text)).map(({ harms }) => harms)).toEqual(["requests", "data"]);
+    expect(after.map(({ compiled }) => harmfulSettingsIn(compiled))).toEqual([[]]);
   });
 
   it("that raises Sentinel's quorum is blamed instead of the replicas", () => {

@@ -1,7 +1,9 @@
 /** Tests which egress policies leave a doubt about DNS lookups, if the manifests lack the cluster DNS. */
+
 import { expect, it } from "vitest";
 import { specOf, textOf } from "../assessment/challenge/support.ts";
 import { compiledOf } from "../cluster/scenarios.ts";
+import { warnedIn } from "../simplifications/evidence.ts";
 import { serviceOf, workloadOf } from "../small-scenario.ts";
 
 const WEB = "deployment/default/web";
@@ -18,8 +20,8 @@ function doubtsOf(rules: object[], fields: object = CILIUM, call: object = {}): 
   };
   const objects = [workloadOf("web", 1), workloadOf("api", 1), serviceOf("api"), policy];
   const calls = [{ from: WEB, to: "default/api", ...call }];
-  const { inputDoubts = [] } = compiledOf(textOf(specOf(objects, fields, { calls }))).model;
-  return inputDoubts.map(({ warning, subjects }) => `${warning} ${subjects}`);
+  const compiled = compiledOf(textOf(specOf(objects, fields, { calls })));
+  return warnedIn(compiled).map(({ warning, subjects }) => `${warning} ${subjects}`);
 }
 
 it.each<[string, object[], boolean]>([

@@ -1,19 +1,13 @@
-/** Which warnings become doubts of the model, and about what. Nothing is simulated. */
+/** Which warnings become evidence of a simplification, and about what. Nothing is simulated. */
 
 import { describe, expect, it } from "vitest";
 import { podSpecOf } from "../../src/kube/rules/workload-kinds.ts";
-import {
-  CLUSTERS,
-  type Setup,
-  specOf,
-  WEB,
-  web,
-} from "../assessment/simplifications/simplification-cases.ts";
 import { app, company } from "../outages/company.ts";
+import { warnedIn } from "../simplifications/evidence.ts";
+import { CLUSTERS, type Setup, specOf, WEB, web } from "../simplifications/simplification-cases.ts";
 import { configMap, object } from "./evidence/objects.ts";
 
-const doubtsOf = (setup: Setup) => company(1, [], specOf(setup)).model.inputDoubts ?? [];
-
+const doubtsOf = (setup: Setup) => warnedIn(company(1, [], specOf(setup)));
 const container = (fields: object) => ({ containers: [{ name: "main", image: "web", ...fields }] });
 const volume = (source: object) => ({ volumes: [{ name: "v", ...source }] });
 const secret = (fields: object = {}) => object("v1", "Secret", "s", fields);

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { WARNINGS } from "../../src/base/warnings.ts";
 import { formatProblem, Problems } from "../../src/kube/read/problems.ts";
 import { compile } from "../../src/scenario/compile/compile.ts";
 import { missingFilters } from "../../src/scenario/plugin-points.ts";
 import { exportedPolicy } from "../../src/scenario/scheduler-export.ts";
 import { parseStudy, relocateToStudy, variantScenario } from "../../src/scenario/study.ts";
+import { SIMPLIFICATIONS } from "../../src/simplifications/lists/definitions.ts";
 import { expectProblems } from "./problems.ts";
 import { memory } from "./support.ts";
 
@@ -137,7 +137,11 @@ describe("an exported policy", () => {
       { mentions: ["PodTopologySpread", "preScore"], severity: "warning" },
       { mentions: ["PodTopologySpread", "preFilter"], severity: "warning" },
     ]);
-    expect(problems.list().map(({ warning }) => warning && WARNINGS[warning].is)).toEqual(["doubt", "doubt"]);
+    const doubts = Object.keys(SIMPLIFICATIONS.inputWarning.warnings ?? {});
+    expect(problems.list().map(({ warning }) => warning)).toEqual([
+      expect.toBeOneOf(doubts),
+      expect.toBeOneOf(doubts),
+    ]);
   });
 
   it("enables the preFilter that only a plugin's reserve needs", () => {

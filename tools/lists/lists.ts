@@ -10,6 +10,7 @@ import { globSync } from "node:fs";
 import { basename, dirname, posix } from "node:path";
 import { fileURLToPath } from "node:url";
 import { FIX_TABLE, fixTable } from "./fix-table.ts";
+import { NAMES_FILE, SIMPLIFICATION_FILES, simplificationNames } from "./simplification-names.ts";
 
 export const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 
@@ -39,7 +40,7 @@ interface List {
   keyOf(member: string): string;
 }
 
-const LISTS: readonly List[] = FACETS.map((facet) => ({
+const PRODUCT_LISTS: readonly List[] = FACETS.map((facet) => ({
   path: `src/products/lists/${facet}.ts`,
   members: `src/products/*/${facet}.ts`,
   memberExport: facet.toUpperCase(),
@@ -47,9 +48,19 @@ const LISTS: readonly List[] = FACETS.map((facet) => ({
   keyOf: (member) => basename(dirname(member)),
 }));
 
+const SIMPLIFICATION_LIST: List = {
+  path: "src/simplifications/lists/definitions.ts",
+  members: SIMPLIFICATION_FILES,
+  memberExport: "SIMPLIFICATION",
+  listExport: "SIMPLIFICATIONS",
+  keyOf: (member) => camelCase(basename(member, ".ts")),
+};
+
 /** Returns the text of each list by its path. */
 export function generatedLists(): Map<string, string> {
-  return new Map(LISTS.map((list) => [list.path, moduleOf(list)])).set(FIX_TABLE, fixTable(ROOT));
+  return new Map([...PRODUCT_LISTS, SIMPLIFICATION_LIST].map((list) => [list.path, moduleOf(list)]))
+    .set(FIX_TABLE, fixTable(ROOT))
+    .set(NAMES_FILE, simplificationNames(ROOT));
 }
 
 function moduleOf({ path, members, memberExport, listExport, keyOf }: List): string {
@@ -62,7 +73,7 @@ function moduleOf({ path, members, memberExport, listExport, keyOf }: List): str
       const from = posix.relative(posix.dirname(path), member);
       return {
         key,
-        variable: key.replace(/-(\w)/g, (_, letter: string) => letter.toUpperCase()),
+        variable: camelCase(key),
         from: from.startsWith(".") ? from : `./${from}`,
       };
     });
@@ -75,4 +86,8 @@ function moduleOf({ path, members, memberExport, listExport, keyOf }: List): str
     "};",
     "",
   ].join("\n");
+}
+
+function camelCase(name: string): string {
+  return name.replace(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
 }

@@ -200,7 +200,7 @@ export async function openLayoutsExperiment(
       },
       question: layout.question,
       sketch: { ...sketchOf(scenario.model), currency: layout.parsed.scenario.spec.topology?.currency },
-      facts: trialFactsOf(scenario.model),
+      facts: trialFactsOf(scenario),
       objectives,
       ...(options.objectives !== true && { isAdvisory: true }),
       context: { ...objectiveContext(scenario.model), separateFailures: [] },

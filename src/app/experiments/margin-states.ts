@@ -93,10 +93,10 @@ export class StateSimulator implements MarginStates {
     const { compiled } = this.#subject;
     if (worse !== undefined) return scenarioWithWorseInput(files, compiled, worse);
     const { horizonUs, earlyEnd, onlyFailure } = compiled.model;
-    const { model } = compileWith(files, {}, horizonUs).compiled;
+    const { model, evidence } = compileWith(files, {}, horizonUs).compiled;
     // The rates serve only the yearly availability, which takes further simulations.
     const failures = compiled.model.failures.map(({ expected: _, ...failure }) => failure);
-    return { ...compiled, model: { ...model, failures, onlyFailure, earlyEnd } };
+    return { ...compiled, evidence, model: { ...model, failures, onlyFailure, earlyEnd } };
   }
 }
 

@@ -3,7 +3,6 @@
 import type { AssessedScenario, AssessOptions } from "../../assessment/assessed-scenario.ts";
 import type { ChallengeRecord } from "../../assessment/challenge/challenge.ts";
 import { type ChosenRun, numberedRuns } from "../../assessment/challenge/chosen-runs.ts";
-import { turnsOf } from "../../assessment/challenge/failure-runs.ts";
 import { restTimesOf } from "../../assessment/challenge/trial-length.ts";
 import type { SimulateWorseInput } from "../../assessment/margins/input-margin.ts";
 import { type MarginSample, samplesOf } from "../../assessment/margins/samples.ts";
@@ -25,6 +24,7 @@ import type { PoolOptions } from "../../experiments/runner/pool.ts";
 import { RunCounter } from "../../experiments/runner/run-counter.ts";
 import { type RunPlanOptions, runPlan } from "../../experiments/runner/runner.ts";
 import { separateFailuresOf } from "../../experiments/statistics/failure-runs.ts";
+import { turnsOf } from "../../outages/failure-turns.ts";
 import { isOnLatency, type Objective } from "../../scenario/objectives.ts";
 import { withDerivedScenario } from "../../scenario/scenario.ts";
 import { canHaveStates, keyOf, type SimulateRuns, StateSimulator } from "./margin-states.ts";

@@ -352,7 +352,7 @@ function studyRunPlan(opened: OpenedStudy): RunPlan<"clusterSummary", StudyRun> 
     const own = [plan.primary, ...plan.also].some(isSkew) ? measuringSkew(warmed) : warmed;
     const model = opened.hasFailures && ranksPoliciesByUse(plan) ? measuringBeforeFailure(own) : own;
     if (keepsOutcomes(plan) || model.failures.some(({ damage }) => damage))
-      trialFacts.set(variant, trialFactsOf(model));
+      trialFacts.set(variant, trialFactsOf({ ...scenario, model }));
     if (!isJudged(plan)) return { ...scenario, model };
     return { ...scenario, model, options: { ...scenario.options, controlRun: true } };
   };

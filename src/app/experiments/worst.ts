@@ -47,7 +47,7 @@ export function searchWorstCase(file: string, options: WorstCaseOptions): Promis
 async function searchAndSave(file: string, options: WorstCaseOptions): Promise<WorstCaseResult> {
   const opened = await openScenario(file, options, "first");
   const { compiled, objectives } = await compileWithFailures({ ...opened, keepsFailures: true });
-  if (objectives.length === 0 && trialFactsOf(compiled.model).recovery === undefined) {
+  if (objectives.length === 0 && trialFactsOf(compiled).recovery === undefined) {
     throw new BadInput([
       `${file}: expected objectives, because the search looks for failures that break one`,
     ]);

@@ -8,7 +8,7 @@
  *   histories   `HISTORIES` in placement/sampling/histories.ts has the events that move pods, and `SAMPLE_COUNTS` in
  *               samples.ts there says which are sampled, and how often.
  *   placements  screening.ts lists what makes a sample suspect, and search.ts chooses the samples to simulate.
- *   doubts      `DOUBTS` in doubts/table.ts has the worse reading of each. A reading gets own runs and a search for placements too.
+ *   doubts      doubts/table.ts lists the worse reading of each. A reading gets own runs and a search for placements too.
  *   states      `STATES` in states/table.ts has the other times of the day, such as the peak. Each gets all of the above.
  *
  * The depth (depth.ts) ends the work early: `passesAt` in passes.ts leaves out the histories, doubts/search.ts the doubts, and
@@ -78,7 +78,7 @@ export async function challengeScenario(
   const { opened, version, policy, known } = underItsPolicy(subject);
   const emptyRecord = recordWithoutFindings(version, policy);
   const { spec } = opened.parsed.scenario;
-  const hasDoubts = doubtsAbout(spec, version.compiled.model).length > 0;
+  const hasDoubts = doubtsAbout(spec, version.compiled).length > 0;
   if (!canChallenge(version) && !hasDoubts && statesToTry(spec, version).length === 0) return emptyRecord;
 
   // This module loads the simulator, which the main thread otherwise does not need.

@@ -16,10 +16,10 @@ import { listText } from "../../base/words.ts";
 import type { FailureModel } from "../../cluster/model/failures.ts";
 import { failuresWith } from "../../cluster/model/failures.ts";
 import type { Model } from "../../cluster/model/model.ts";
+import { overlapping } from "../../outages/failure-turns.ts";
 import type { PodLayout } from "../../placement/sampling/placer.ts";
 import type { FailureInput } from "../../scenario/schema/failures.ts";
 import { type FailedPlace, isPlain, placesOf, placesTakenBy } from "./failed-places.ts";
-import { overlapping } from "./failure-runs.ts";
 import { machineFamilies, machineKindOf } from "./machine-families.ts";
 import type { Division } from "./places.ts";
 

@@ -12,9 +12,9 @@ import type { FailureModel } from "../../cluster/model/failures.ts";
 import { failuresWith } from "../../cluster/model/failures.ts";
 import type { Model, ScenarioModel } from "../../cluster/model/model.ts";
 import { failuresToTry } from "../../outages/each-failure.ts";
+import { turnCountOf, turnsOf } from "../../outages/failure-turns.ts";
 import { type LossKind, survivalOf } from "../../outages/loss-kinds.ts";
 import { BEFORE_FAILURE_US, settlingUs } from "../../outages/settling.ts";
-import { turnCountOf, turnsOf } from "./failure-runs.ts";
 
 export interface MovedFailures {
   readonly compiled: ScenarioModel;

@@ -13,6 +13,7 @@ import type { FailureModel } from "../../cluster/model/failures.ts";
 import { failuresWith } from "../../cluster/model/failures.ts";
 import type { ActorStep } from "../../cluster/model/manual-actions.ts";
 import type { Version } from "../../experiments/input/derived-scenario.ts";
+import { firstFailureUs, turnsOf } from "../../outages/failure-turns.ts";
 import { trialFactsOf } from "../../outages/trial-facts.ts";
 import { classifyFailure } from "../../scenario/failure-classes.ts";
 import type { ScenarioSpec } from "../../scenario/schema/scenario.ts";
@@ -21,7 +22,6 @@ import { coversAny } from "../judgement/coverage.ts";
 import { requirementsOf } from "../judgement/requirements.ts";
 import { statesOf } from "../states/table.ts";
 import { failureFamilies } from "./failure-families.ts";
-import { firstFailureUs, turnsOf } from "./failure-runs.ts";
 import { fixedStartUs, stepFamilies } from "./step-families.ts";
 
 /** Whether a placement, a state or a doubt can change the answer. With `--each-failure`, the worst values are an answer even without objectives. */
@@ -33,7 +33,7 @@ export function needsAssessment(version: Version, isEachFailure = false, spec?: 
   if (spec === undefined) return false;
   if (statesToTry(spec, version).length > 0) return true;
   // Without a failure, only the steps of a runbook can cause an outage.
-  return model.actors.length > 0 && doubtsAbout(spec, model).length > 0;
+  return model.actors.length > 0 && doubtsAbout(spec, version.compiled).length > 0;
 }
 
 /** Whether a placement can decide the harm of a failure or a step that has a fixed time. */
@@ -86,8 +86,9 @@ export function lacksFixedTimes(version: Version): boolean {
  * Returns a test of whether an objective or a requirement covers the runs of a failure. No placement can change the label
  * under one that nothing covers. A scenario with a single kind of run always counts as covered.
  */
-export function coverageOf({ compiled: { model }, objectives }: Version): (turn: FailureModel) => boolean {
-  const requirements = requirementsOf(objectives, trialFactsOf(model));
+export function coverageOf({ compiled, objectives }: Version): (turn: FailureModel) => boolean {
+  const { model } = compiled;
+  const requirements = requirementsOf(objectives, trialFactsOf(compiled));
   const hasSeveralTurns = turnsOf(model).length > 1;
   return (turn) => {
     if (!hasSeveralTurns || !turn.separateRuns || turn.isEmptyTurn) return true;

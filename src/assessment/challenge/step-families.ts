@@ -17,8 +17,8 @@ import type { ActorModel, ActorStep } from "../../cluster/model/manual-actions.t
 import type { Model } from "../../cluster/model/model.ts";
 import type { Version } from "../../experiments/input/derived-scenario.ts";
 import { LABEL_HOSTNAME } from "../../kube/api/well-known.ts";
+import { firstFailureUs, turnsOf } from "../../outages/failure-turns.ts";
 import { type FailureFamily, failureFamilies } from "./failure-families.ts";
-import { firstFailureUs, turnsOf } from "./failure-runs.ts";
 import type { Division } from "./places.ts";
 
 export interface StepFamily {

@@ -5,10 +5,10 @@
 
 import type { FailureModel } from "../../cluster/model/failures.ts";
 import { concurrently } from "../../experiments/runner/concurrency.ts";
-import { turnsOf } from "../challenge/failure-runs.ts";
+import { turnsOf } from "../../outages/failure-turns.ts";
 import { isOnEveryRun, missesIn } from "../challenge/misses.ts";
 import { type Challenge, decidingMisses, type SubjectMiss } from "../challenge/risks.ts";
-import type { Reliance } from "../simplifications/table.ts";
+import type { Reliance } from "../judgement/reliances.ts";
 import type { VersionResults } from "../version-results.ts";
 import type { ScenarioReading } from "./scenario-reading.ts";
 

@@ -9,7 +9,7 @@
  * has `web → cart` and `cart → rates`, and the second `cart → web` and `cart → rates`.
  */
 
-import type { DoubtReading } from "./row.ts";
+import type { DoubtReading } from "../../simplifications/shared/definition.ts";
 
 /**
  * Each part is possible, and keeps the order of `doubts`. A doubt that is impossible even alone is in no part.

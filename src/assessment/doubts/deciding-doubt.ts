@@ -15,7 +15,7 @@ import type { Version } from "../../experiments/input/derived-scenario.ts";
 import { portableScenario } from "../../experiments/input/scenario-file.ts";
 import { type MeasuredMiss, placementOf, type SubjectMiss } from "../challenge/risks.ts";
 import { doubtFile } from "../challenge/witness.ts";
-import { fieldOf } from "../simplifications/table.ts";
+import { fieldOf } from "../judgement/reliances.ts";
 import { type Counterexample, isSameBound, repeatMiss } from "./counterexamples.ts";
 import type { DecidingDoubt } from "./findings.ts";
 import { changesBy, joinedFields, type ScenarioReading } from "./scenario-reading.ts";

@@ -20,8 +20,7 @@ import type { SimplificationName } from "../../base/simplification-names.ts";
 import type { ScenarioFields } from "../../scenario/schema/scenario.ts";
 import type { MeasuredMiss, RiskPlacement, RiskState, WitnessFile } from "../challenge/risks.ts";
 import type { Reason } from "../judgement/reasons.ts";
-import type { Reliance } from "../simplifications/table.ts";
-import { useKey } from "../simplifications/use-key.ts";
+import type { Reliance } from "../judgement/reliances.ts";
 
 /** The lists are absent if no doubt was tried. */
 export interface DoubtFindings {
@@ -32,10 +31,9 @@ export interface DoubtFindings {
 
 /** Says which uses of a simplification a doubt is about. */
 export interface DoubtScope {
-  /** The row of the tables of simplifications and of doubts. */
   readonly name: SimplificationName;
-  /** The sentence of the one use that it is about (see `useKey`). Without it, it is about every use of the row. */
-  readonly use?: string;
+  /** The id of the uses that it is about. Without it, it is about every use of the simplification. */
+  readonly id?: string;
   /** Set if its worse reading says something only about these metrics. */
   readonly metrics?: readonly string[];
 }
@@ -106,9 +104,8 @@ export function withTriedDoubts(
 }
 
 /** Whether the worse reading of the doubt simulates what the runs relied on, for all the metrics that this can make too good. */
-export function isDoubtAbout({ name, use, metrics }: DoubtScope, reliance: Reliance): boolean {
-  const isSameUse =
-    use === undefined ? name === reliance.name : useKey(name, use) === useKey(reliance.name, reliance.text);
+export function isDoubtAbout({ name, id, metrics }: DoubtScope, reliance: Reliance): boolean {
+  const isSameUse = name === reliance.name && (id === undefined || id === reliance.id);
   return isSameUse && (metrics === undefined || reliance.metrics.every((metric) => metrics.includes(metric)));
 }
 

@@ -16,13 +16,13 @@ import { BadInput } from "../../experiments/input/bad-input.ts";
 import { compileWith, type Version, withFields } from "../../experiments/input/derived-scenario.ts";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.ts";
 import type { ExperimentInputOptions } from "../../experiments/input/options.ts";
+import { firstFailureUs, turnCountOf } from "../../outages/failure-turns.ts";
 import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.ts";
 import { durationUs } from "../../scenario/scalars.ts";
 import { withDerivedScenario } from "../../scenario/scenario.ts";
 import type { Scenario, ScenarioFields } from "../../scenario/schema/scenario.ts";
 import { ChallengeStopped } from "../challenge/errors.ts";
 import { standardScope } from "../challenge/failure-families.ts";
-import { firstFailureUs, turnCountOf } from "../challenge/failure-runs.ts";
 import {
   type BegunSearch,
   beginSearch,
@@ -34,7 +34,7 @@ import type { Challenge, Risk, SubjectMiss } from "../challenge/risks.ts";
 import { FailureTrials, trialUseFor } from "../challenge/trials.ts";
 import { writtenObjectives } from "../challenge/witness.ts";
 import { isAbout } from "../judgement/judge.ts";
-import { type Reliance, reliancesIn } from "../simplifications/table.ts";
+import { type Reliance, reliancesIn } from "../judgement/reliances.ts";
 import type { VersionResults } from "../version-results.ts";
 import { type Doubt, doubtsAbout } from "./table.ts";
 
@@ -84,14 +84,14 @@ export class ScenarioReading {
       fields.horizon === undefined
         ? compiled.model
         : withWrittenHorizon(compiled.model, durationUs(fields.horizon));
-    const model = unlessInvalid(() => compileWith(files, {}, horizonUs))?.compiled.model;
+    const { model, evidence } = unlessInvalid(() => compileWith(files, {}, horizonUs))?.compiled ?? {};
     if (model === undefined || deniedCallCount(model) > deniedCallCount(compiled.model)) return undefined;
 
     // The reading keeps the failures and the early end of the assessed version. The trials know a failure by its identity.
     const { failures, onlyFailure } = compiled.model;
     const version = {
       objectives,
-      compiled: { ...compiled, model: { ...model, failures, onlyFailure, earlyEnd } },
+      compiled: { ...compiled, evidence, model: { ...model, failures, onlyFailure, earlyEnd } },
     };
     // The runs that are known here are not those of the new reading, whose misses need not fail the scenario either.
     const {
@@ -106,7 +106,7 @@ export class ScenarioReading {
 
   /** Returns the doubts about this scenario. A worse reading can raise some that the scenario as written does not have. */
   doubts(): Doubt[] {
-    return doubtsAbout(this.files.parsed.scenario.spec, this.version.compiled.model);
+    return doubtsAbout(this.files.parsed.scenario.spec, this.version.compiled);
   }
 
   /** Returns the results of each of the first runs of a failure: up to three, or `RANDOM_ROUNDS_MAX` with random times. */
@@ -126,7 +126,7 @@ export class ScenarioReading {
   /** Returns the simplifications on which the run relied for something that is required, apart from mere assumptions. */
   reliancesIn({ runs, table, verdicts }: VersionResults): Reliance[] {
     const { compiled, objectives } = this.version;
-    this.#facts ??= trialFactsOf(compiled.model);
+    this.#facts ??= trialFactsOf(compiled);
     // An objective with `under` has a verdict only if it applies to this run's failure.
     const applying = objectives.filter(
       (objective) => !objective.under || verdicts.some((verdict) => verdict.objective === objective),

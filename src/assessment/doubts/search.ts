@@ -14,7 +14,7 @@
  * 6. findings.ts turns these into reasons. A deciding or open doubt gives a WARN, and a settled one is only an assumption.
  *
  * For example, `web` has the address of `rates` in its environment, and the scenario lists no calls. A failure takes the node
- * with the only pod of `rates`, and `web` recovers in 45s. The row `unlistedCall` adds the call to `workload.calls`, and `web`
+ * with the only pod of `rates`, and `web` recovers in 45s. The doubt `unlistedCall` adds the call to `workload.calls`, and `web`
  * then takes 5m 50s (test/answers/run/unlisted-call-decides).
  * - With an RTO objective of 3m, the doubt decides. The answer is "WARN: The objective is met, unless web needs rates", and
  *   `seatrial run` repeats the miss from the witness `risks/web-unlisted-call.yaml`.
@@ -25,10 +25,10 @@ import { present } from "../../base/assert.ts";
 import type { SimplificationName } from "../../base/simplification-names.ts";
 import type { Version } from "../../experiments/input/derived-scenario.ts";
 import { concurrently } from "../../experiments/runner/concurrency.ts";
+import { simplificationNamed } from "../../simplifications/lists/evidence.ts";
 import type { Challenge, Risk } from "../challenge/risks.ts";
 import { reaches } from "../depth.ts";
-import { fieldOf, type Reliance, SIMPLIFICATIONS } from "../simplifications/table.ts";
-import { useKey } from "../simplifications/use-key.ts";
+import { fieldOf, type Reliance } from "../judgement/reliances.ts";
 import { challengeAsWritten, type WrittenBaseline, wasDownBeforeFailure } from "./as-written.ts";
 import { compatibleParts } from "./compatible-parts.ts";
 import { findCounterexample, type ReadingUnderFailure } from "./counterexamples.ts";
@@ -41,7 +41,7 @@ import {
   type SettledDoubt,
 } from "./findings.ts";
 import type { ScenarioReading } from "./scenario-reading.ts";
-import { type Doubt, doubtRowOf } from "./table.ts";
+import { type Doubt, doubtNamed, isSameDoubt } from "./table.ts";
 
 /**
  * Challenges the scenario on other placements, and then under the worse readings of its doubts. With `hasEndedAtFail`, it tries
@@ -64,7 +64,7 @@ export async function challengeWithDoubts(
 
 /** A doubt needs an objective on one of its metrics. `spec.requirements` names no metrics, so any doubt can affect it. */
 function canAffectLabel({ name }: Doubt, { compiled, objectives }: Version): boolean {
-  const { metrics } = SIMPLIFICATIONS[name];
+  const { metrics } = simplificationNamed(name);
   return (
     compiled.model.requirements !== undefined || objectives.some(({ metric }) => metrics.includes(metric))
   );
@@ -113,13 +113,13 @@ class DoubtSearch {
   }
 
   /**
-   * Separates the doubts whose readings could hide the harm of each other. With a load model that is true of all rows,
+   * Separates the doubts whose readings could hide the harm of each other. With a load model that is true of all doubts,
    * because any reading that fails requests takes load off the pods behind it.
    */
   #batchesOf(doubts: readonly Doubt[]): Iterable<Doubt[]> {
     const hasLoadModel = (this.#written.version.compiled.model.load?.costs.size ?? 0) > 0;
     const batchKeyOf = (doubt: Doubt): Doubt | SimplificationName | "shared" => {
-      const { isEachAlone, canRelieve } = doubtRowOf(doubt.name);
+      const { isEachAlone, canRelieve } = doubtNamed(doubt.name);
       if (isEachAlone) return doubt;
       return canRelieve || hasLoadModel ? doubt.name : "shared";
     };
@@ -189,10 +189,10 @@ class DoubtSearch {
     }
   }
 
-  /** `reliances` are those of the reading's runs. A doubt about a whole row holds only if they no longer rely on that row. */
+  /** `reliances` are those of the reading's runs. A doubt about a whole simplification holds only if they no longer rely on it. */
   #recordHeld(doubts: readonly Doubt[], baseline: WrittenBaseline, reliances: readonly Reliance[]): void {
     for (const doubt of doubts) {
-      if (doubt.use === undefined && reliances.some(({ name }) => name === doubt.name)) continue;
+      if (doubt.id === undefined && reliances.some(({ name }) => name === doubt.name)) continue;
       const heldUnder = this.#heldUnder.get(doubt) ?? [];
       if (!heldUnder.includes(baseline)) this.#heldUnder.set(doubt, [...heldUnder, baseline]);
     }
@@ -206,10 +206,11 @@ class DoubtSearch {
     const doubt = doubts.find(({ isTriedAlways }) => isTriedAlways);
     if (doubt === undefined) return;
     const { name, of } = doubt;
-    const { assumed } = doubtRowOf(name);
+    const { assumed } = doubtNamed(name);
     const reliance: Reliance = {
-      ...(further ?? { of, metrics: SIMPLIFICATIONS[name].metrics }),
+      ...(further ?? { of, metrics: simplificationNamed(name).metrics }),
       name,
+      id: further ? `${further.name} ${further.id}` : name,
       text: further ? `${assumed}, or that ${further.text}` : assumed,
       field: fieldOf(name),
     };
@@ -219,14 +220,14 @@ class DoubtSearch {
   #settledFinding(doubt: Doubt, baselines: readonly WrittenBaseline[]): SettledDoubt | undefined {
     const heldUnder = this.#heldUnder.get(doubt);
     if (heldUnder === undefined || this.#hasDecided(doubt)) return undefined;
-    const { name, use, metrics } = doubt;
+    const { name, id, metrics } = doubt;
     const isPartial = baselines.some(
       (baseline) => needsTrial(doubt, baseline) && !heldUnder.includes(baseline),
     );
     return {
       policy: this.#policy,
       name,
-      ...(use && { use }),
+      ...(id !== undefined && { id }),
       ...(metrics && { metrics }),
       failures: heldUnder.map(({ failure }) => failure.name),
       ...(isPartial && { isPartial }),
@@ -245,7 +246,7 @@ class DoubtSearch {
     return reading ? { doubts, reading } : batch;
   }
 
-  /** One deciding doubt is enough for a row, because the field that the user is asked to write decides the others too. */
+  /** One deciding doubt is enough for a simplification, because the field that the user is asked to write decides the others too. */
   #hasDecided({ name }: Doubt): boolean {
     return this.#deciding.some((deciding) => deciding.name === name);
   }
@@ -263,15 +264,12 @@ function hasPreventedStart({ baseline, results }: ReadingUnderFailure): boolean 
 
 /** Whether the reading simulates what its run has relied on, or the scenario as written relies on that too. */
 function isAccountedFor(reliance: Reliance, baseline: WrittenBaseline, doubts: readonly Doubt[]): boolean {
-  const key = useKey(reliance.name, reliance.text);
   return (
-    doubts.some((doubt) => doubt.use !== undefined && isDoubtAbout(doubt, reliance)) ||
-    baseline.reliances.some(({ name, text }) => useKey(name, text) === key)
+    doubts.some((doubt) => doubt.id !== undefined && isDoubtAbout(doubt, reliance)) ||
+    baseline.reliances.some(({ name, id }) => name === reliance.name && id === reliance.id)
   );
 }
 
-/** Each reading lists its doubts as new objects, so they are compared by what they are about. */
 function isAmong(doubt: Doubt, doubts: readonly Doubt[]): boolean {
-  const key = useKey(doubt.name, doubt.use);
-  return doubts.some(({ name, use, of }) => of === doubt.of && useKey(name, use) === key);
+  return doubts.some((other) => isSameDoubt(other, doubt));
 }

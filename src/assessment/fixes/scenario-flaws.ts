@@ -10,12 +10,13 @@
 import { present } from "../../base/assert.ts";
 import { hasTrait } from "../../base/failures/failure-kinds.ts";
 import { operationKey } from "../../base/operations.ts";
+import type { SimplificationName } from "../../base/simplification-names.ts";
 import { DATA_METRICS } from "../../experiments/runner/objectives.ts";
 import { hasLostData } from "../../outages/data-losses.ts";
 import type { DiagnosedNeed } from "../../remedies/fixes/fix.ts";
-import { needsForDoubt } from "../../remedies/list/doubts.ts";
 import { type Need, needOf } from "../../remedies/list/remedy.ts";
 import { unrestoredRemedy } from "../../remedies/list/way-back.ts";
+import { simplificationNamed } from "../../simplifications/lists/evidence.ts";
 import { isChosen } from "../challenge/chosen-runs.ts";
 import { harmKindOf } from "../judgement/harm-kind.ts";
 import { judgeResults } from "../judgement/judge-scenario.ts";
@@ -23,6 +24,7 @@ import { fullKindOf, REASONS, type Reason } from "../judgement/reasons.ts";
 import { fails } from "../label.ts";
 import type { VersionResults } from "../version-results.ts";
 import { comparedAs } from "./alike-failures.ts";
+import { needsForDoubt } from "./doubt-needs.ts";
 import { type Flaw, worstOfEach } from "./flaws.ts";
 import { sizeOf as sizeOfLevel, sizeOfRpo, sizeOfRto } from "./measured-values.ts";
 import { type HarmToFix, needsOf } from "./needs.ts";
@@ -123,13 +125,12 @@ export function isUnboundedHarm({ kind }: Reason): boolean {
 /** Whether the result assumes that a setting does no harm, and a fix can take that setting away. */
 export function isCorrectableSetting(
   reason: Reason,
-  { model: { applications = [], storeRisks = [] } }: VersionResults,
-): reason is Reason<"simplification"> & { readonly name: "storeSetting" | "strayEndpoints" } {
+  { model, whole }: VersionResults,
+): reason is Reason<"simplification"> & { readonly name: SimplificationName } {
   if (reason.kind !== "simplification") return false;
-  if (reason.name !== "storeSetting") return reason.name === "strayEndpoints";
-  // Only the rule of an application can state a correction.
-  const members = applications.flatMap((application) => application.members.map(({ workload }) => workload));
-  return storeRisks.some(({ of, client = of }) => client === reason.of && members.includes(of));
+  const name = reason.name as SimplificationName;
+  const evidence = whole.trialFacts.simplifications.evidence[name] ?? [];
+  return simplificationNamed(name).isCorrectable?.(reason.of, evidence, model) ?? false;
 }
 
 /** Names what is harmed. The reason's kind would not do, because a fix can turn an undecided objective into a missed one. */

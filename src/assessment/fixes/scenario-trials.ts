@@ -226,8 +226,8 @@ export class ScenarioTrials {
     const version = await compileWithFailures(opened, opened.options.nodes);
     if (candidate.hasWorkByHand()) checkSameRequests(this.#original.compiled.model, version.compiled.model);
     const stated = doubtStatedAway(
-      { scenario: this.#original.opened.parsed.scenario, model: this.#original.compiled.model },
-      { scenario: opened.parsed.scenario, model: version.compiled.model },
+      { scenario: this.#original.opened.parsed.scenario, compiled: this.#original.compiled },
+      { scenario: opened.parsed.scenario, compiled: version.compiled },
       candidate.moves.flatMap((move) =>
         candidate.changesOf(move).some(({ isWorkByHand }) => isWorkByHand) ? move.wanted.fix : [],
       ),

@@ -11,16 +11,15 @@
  */
 
 import { isDeepEqual, valueAt } from "../../base/units/plain-data.ts";
-import type { Model } from "../../cluster/model/model.ts";
 import { withFields } from "../../experiments/input/derived-scenario.ts";
-import { SETTLED_BY_HAND } from "../../remedies/list/doubts.ts";
 import type { FixName } from "../../remedies/list/remedy.ts";
 import type { Scenario } from "../../scenario/schema/scenario.ts";
-import { type Doubt, doubtRowOf, doubtsAbout } from "../doubts/table.ts";
+import type { ModelWithEvidence } from "../../simplifications/lists/evidence.ts";
+import { type Doubt, doubtNamed, doubtsAbout, isSameDoubt } from "../doubts/table.ts";
 
 interface ScenarioWithModel {
   readonly scenario: Scenario;
-  readonly model: Model;
+  readonly compiled: ModelWithEvidence;
 }
 
 /** Returns the first doubt about the `original` that the `changed` scenario has only stated away. */
@@ -30,9 +29,10 @@ export function doubtStatedAway(
   fixesByHand: readonly FixName[] = [],
 ): Doubt | undefined {
   const { spec } = original.scenario;
-  const filledIn = doubtsAbout(spec, original.model).filter((doubt) => {
-    const path = doubtRowOf(doubt.name).statedIn?.split(".");
-    if (path === undefined || fixesByHand.some((fix) => fix === SETTLED_BY_HAND[doubt.name])) return false;
+  const filledIn = doubtsAbout(spec, original.compiled).filter((doubt) => {
+    const { statedIn, settledByHand } = doubtNamed(doubt.name);
+    const path = statedIn?.split(".");
+    if (path === undefined || fixesByHand.some((fix) => fix === settledByHand)) return false;
     const worse = withFields(original.scenario, doubt.fields(spec)).spec;
     const allowed = [...valuesAt(spec, path), ...valuesAt(worse, path)];
     return valuesAt(changed.scenario.spec, path).some(
@@ -40,10 +40,8 @@ export function doubtStatedAway(
     );
   });
   if (filledIn.length === 0) return undefined;
-  const remaining = doubtsAbout(changed.scenario.spec, changed.model);
-  return filledIn.find(({ name, of, use }) =>
-    remaining.every((doubt) => doubt.name !== name || doubt.of !== of || doubt.use !== use),
-  );
+  const remaining = doubtsAbout(changed.scenario.spec, changed.compiled);
+  return filledIn.find((doubt) => !remaining.some((other) => isSameDoubt(other, doubt)));
 }
 
 /** A `*` stands for each item of a list, or for the one mapping that is written in its place. */

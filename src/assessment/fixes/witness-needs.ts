@@ -5,7 +5,6 @@
 
 import { present } from "../../base/assert.ts";
 import type { DiagnosedNeed } from "../../remedies/fixes/fix.ts";
-import { needsForDoubt } from "../../remedies/list/doubts.ts";
 import { listed, type Need, needOf, type Remedies } from "../../remedies/list/remedy.ts";
 import {
   keepPodsApart,
@@ -19,6 +18,7 @@ import { FailureTrials } from "../challenge/trials.ts";
 import { harmKindOf } from "../judgement/harm-kind.ts";
 import { judgeResults } from "../judgement/judge-scenario.ts";
 import type { VersionResults } from "../version-results.ts";
+import { needsForDoubt } from "./doubt-needs.ts";
 import { needsOf } from "./needs.ts";
 
 export interface DiagnosedWitness {

@@ -27,7 +27,7 @@ import { type OutageRun, recoveryTimeOf, settledAtUs } from "../../outages/recov
 import type { LastingOutage } from "../../outages/survivals.ts";
 import type { RequiredRecovery, TrialFacts } from "../../outages/trial-facts.ts";
 import type { MeasuredFailure, MeasuredRow, RecoveryTime, StoreOutcome } from "../../outages/types.ts";
-import { failuresOf } from "../simplifications/run-queries.ts";
+import { failuresOf } from "../../simplifications/shared/run-queries.ts";
 import { followsLateRandomFailure } from "./untested-failures.ts";
 
 /** The kinds of harm, with the fields that each adds. Those of a {@link LastingOutage} add none. */

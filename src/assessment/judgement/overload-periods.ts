@@ -9,7 +9,7 @@ import { type CauseRow, failedIn, rowsWithin } from "../../base/metrics/causes.t
 import { SECOND } from "../../base/units/time.ts";
 import type { OutageRun } from "../../outages/recovery-time.ts";
 import type { TrialFacts } from "../../outages/trial-facts.ts";
-import { failuresOf } from "../simplifications/run-queries.ts";
+import { failuresOf } from "../../simplifications/shared/run-queries.ts";
 
 export interface OverloadPeriod extends CauseRow {
   readonly failingFraction: number;

@@ -19,8 +19,8 @@ import type { UntriedWayBack } from "../../outages/way-back.ts";
 import type { Objective } from "../../scenario/objectives.ts";
 import type { RiskPlacement, Unrestored, WitnessFile } from "../challenge/risks.ts";
 import type { ReportedDoubt } from "../doubts/findings.ts";
-import type { Reliance } from "../simplifications/table.ts";
 import type { JudgedHarm } from "./harms.ts";
+import type { Reliance } from "./reliances.ts";
 
 /**
  * From the worst to the best:

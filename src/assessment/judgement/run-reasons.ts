@@ -25,9 +25,9 @@ import type { TrialFacts } from "../../outages/trial-facts.ts";
 import type { MeasuredFailure, MeasuredRow, QuorumOutcome, StoreOutcome } from "../../outages/types.ts";
 import { untriedReturns } from "../../outages/unfenced-returns.ts";
 import { untriedWaysBack } from "../../outages/way-back.ts";
-import { reliancesIn } from "../simplifications/table.ts";
 import { brokenRulesIn } from "./isolation.ts";
 import type { Reason } from "./reasons.ts";
+import { reliancesIn } from "./reliances.ts";
 import { conditionReasons } from "./run-conditions.ts";
 import { absentFailures, lateFailures } from "./untested-failures.ts";
 

@@ -15,7 +15,7 @@ import type { Micros } from "../../base/units/time.ts";
 import { injectedIn } from "../../experiments/statistics/failure-runs.ts";
 import type { OutageRun } from "../../outages/recovery-time.ts";
 import type { FailureFacts, TrialFacts } from "../../outages/trial-facts.ts";
-import { failuresOf } from "../simplifications/run-queries.ts";
+import { failuresOf } from "../../simplifications/shared/run-queries.ts";
 import type { Reason } from "./reasons.ts";
 
 /** Returns the failures that were due in these runs, but occurred in none of them or found no target. */

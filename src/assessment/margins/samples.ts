@@ -24,7 +24,7 @@ export function samplesOf(
   model: Model,
   objectives: readonly Objective[],
 ): MarginSample[] {
-  const facts = trialFactsOf({ ...model, failures: [] });
+  const facts = trialFactsOf({ model: { ...model, failures: [] } });
   const isBounded = (metric: string): boolean => objectives.some((objective) => objective.metric === metric);
   return runs.map((run) => ({
     policy: run.policy,

@@ -37,14 +37,15 @@ export function scenarioWithWorseInput(
     : original.model;
   const { spec } = opened.parsed.scenario;
   // Even an unchanged spec is compiled again, because arrivals and CronJobs are compiled only up to the horizon.
-  const compiled = compileSpec(opened, input.inSpec?.(spec, value) ?? spec, horizonUs);
-  if (input.input === "busy" && !compiled.load?.costs.size)
+  const { model, evidence } = compileSpec(opened, input.inSpec?.(spec, value) ?? spec, horizonUs);
+  if (input.input === "busy" && !model.load?.costs.size)
     throw new BadInput(["no pod with traffic requests CPU"]);
   // The rates serve only the yearly availability, which takes further simulations.
   const failures = original.model.failures.map(({ expected: _, ...failure }) => failure);
   return {
     ...original,
-    model: modelWithWorseInput({ ...original.model, ...compiled, failures, earlyEnd }, worse),
+    evidence,
+    model: modelWithWorseInput({ ...original.model, ...model, failures, earlyEnd }, worse),
   };
 }
 
@@ -60,7 +61,7 @@ function compileSpec(
   opened: OpenedScenario<ExperimentInputOptions>,
   spec: ScenarioSpec,
   horizonUs: Micros,
-): Model {
+): ScenarioModel {
   const { parsed, options } = opened;
   const edited = {
     ...opened,
@@ -70,7 +71,7 @@ function compileSpec(
   const problems = new Problems();
   const valid = compileOpened(edited, options.nodes ?? [], problems);
   stopOnErrors(problems);
-  return present(valid, "a scenario without errors is valid").compiled.model;
+  return present(valid, "a scenario without errors is valid").compiled;
 }
 
 /** With failures at random times the length stays, because a longer run would have further ones. */

@@ -65,7 +65,7 @@ export function judgeLoss({
   policy,
   verdicts: measured,
 }: Pick<Assessment, "scenario" | "ownRuns" | "policy" | "verdicts">): JudgedLoss {
-  const facts = trialFactsOf(compiled.model);
+  const facts = trialFactsOf(compiled);
   const verdicts = measured.map(metIfUnaffected);
   const requirements = requirementsOf(
     verdicts.map(({ objective }) => objective),

@@ -185,7 +185,7 @@ async function simulateSchedules(
         const scenario = compiledWith(opened, present(runs[variant], "every variant is a schedule"));
         factsByVariant[variant] = {
           context: objectiveContext(scenario.model),
-          facts: trialFactsOf(scenario.model),
+          facts: trialFactsOf(scenario),
         };
         return { kind: "clusterSummary", ...scenario };
       },

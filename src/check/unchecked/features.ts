@@ -12,6 +12,7 @@ import { controllerOf } from "../../kube/rules/snapshot/controllers.ts";
 import { subjectOf, workloadKindOf } from "../../kube/rules/workload-kinds.ts";
 import { ownerFinder } from "../../remedies/manifests/owners.ts";
 import { suspectedQuorums } from "../../scenario/applications/unrecognised.ts";
+import { evidenceOf } from "../../simplifications/lists/evidence.ts";
 import type { CheckedCluster } from "../cluster.ts";
 import { type Context, type EntryOf, gap, harmless, unscheduled, usersOfSchedulers } from "./context.ts";
 
@@ -67,13 +68,15 @@ export function partlySimulated(context: Context, entryOf: EntryOf): Omission[] 
 }
 
 /** Lists the settings with which requests fail after a single failure, although the trials do not show it. */
-function riskySettings({ model }: CheckedCluster, entryOf: EntryOf): Omission[] {
+function riskySettings({ model, evidence }: CheckedCluster, entryOf: EntryOf): Omission[] {
   const events = ["podLoss", "nodeLoss", ...(model.topology.centres.length > 1 ? ["zoneLoss"] : [])];
-  return (model.storeRisks ?? []).flatMap(({ of, setting, effect, harms, after, tolerates = 0 }) => {
-    if (harms === "data" || tolerates >= lostAtOnce(of, model) || !events.includes(after)) return [];
-    const reason = gap(`with ${setting}, ${effect}, which is not simulated`);
-    return model.objects.flatMap((one) => (subjectOf(one) === of ? entryOf("feature", one, reason) : []));
-  });
+  return evidenceOf("storeSetting", evidence).flatMap(
+    ({ of, setting, effect, harms, after, tolerates = 0 }) => {
+      if (harms === "data" || tolerates >= lostAtOnce(of, model) || !events.includes(after)) return [];
+      const reason = gap(`with ${setting}, ${effect}, which is not simulated`);
+      return model.objects.flatMap((one) => (subjectOf(one) === of ? entryOf("feature", one, reason) : []));
+    },
+  );
 }
 
 /** Returns how many pods with data one failure takes from a store that is spread evenly. */

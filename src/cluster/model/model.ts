@@ -6,6 +6,7 @@
 
 import type { Assumption } from "../../base/assumption.ts";
 import type { DisplayNames } from "../../base/display-names.ts";
+import type { EvidenceByName } from "../../base/evidence.ts";
 import type { ProviderFault } from "../../base/failures/fault-injector.ts";
 import type { MetricRef } from "../../base/metrics/ranking.ts";
 import type { LatencyBound } from "../../base/metrics/state-facts.ts";
@@ -30,7 +31,6 @@ import type { TimedWrite } from "../store/writes.ts";
 import type { ClusterModel } from "./clusters.ts";
 import type { ControlPlaneModel, SchedulerSettings } from "./control-plane.ts";
 import type { DataModel, SingleStore } from "./data.ts";
-import type { HiddenDependency, InputDoubt } from "./dependencies.ts";
 import type { ExternalModel } from "./external.ts";
 import type { FailureModel } from "./failures.ts";
 import type { KubeletModel } from "./kubelet.ts";
@@ -39,7 +39,6 @@ import type { MeshModel } from "./mesh.ts";
 import type { NetworkModel, TrafficModel } from "./network.ts";
 import type { RequirementsModel } from "./requirements.ts";
 import type { ShareManagerModel, StorageModel } from "./storage.ts";
-import type { StoreRisk } from "./store-risks.ts";
 import type { ArrivalModel, CronJobModel, RolloutModel } from "./workload.ts";
 
 export interface Model {
@@ -124,13 +123,8 @@ export interface Model {
   readonly unreplicatedStores?: readonly string[];
   /** The replicated stores that have no serving rule, because detection is off. The simulation does not read it. */
   readonly undetectedStores?: readonly string[];
-  /** They change what a run records, and never what happens in it. */
-  readonly hiddenDependencies?: readonly HiddenDependency[];
-  readonly storeRisks?: readonly StoreRisk[];
-  /** The warnings about the input that can decide an objective. The simulation does not read them. */
-  readonly inputDoubts?: readonly InputDoubt[];
-  /** The simplifications that the user has checked elsewhere. The simulation does not read it. */
-  readonly acceptedSimplifications?: readonly string[];
+  /** The names of the nodes whose losses a run records. */
+  readonly recordedNodes?: readonly string[];
   /** The stores that run in several clusters, each with the only one that has its data. */
   readonly homeClusters?: readonly { readonly of: string; readonly cluster: number }[];
   /** The data whose loss is measured; undefined if there is none. */
@@ -284,6 +278,10 @@ export interface ScenarioModel {
   readonly assumptions?: readonly Assumption[];
   /** What the compilation had to leave out. The simulation does not read it. */
   readonly unmodelled?: readonly Problem[];
+  /** What the input shows beyond `model`. It belongs to that model, and the simulation does not read it. */
+  readonly evidence?: EvidenceByName | undefined;
+  /** The simplifications that the user has checked elsewhere. The simulation does not read it. */
+  readonly acceptedSimplifications?: readonly string[];
   /** The metrics that the summary starts with, the primary one first. */
   readonly declaredMetrics?: readonly MetricRef[];
 }

@@ -44,13 +44,9 @@ export function lostCentres(
   });
 }
 
-/** Returns the losses of the nodes that a hidden dependency needs. Those of a lost cluster have no dependents left. */
+/** Returns the losses of the recorded nodes. Those of a lost cluster have no dependents left. */
 export function lostNodes(model: Model, occurrences: readonly Occurrence[]): { nodeLosses?: NodeLoss[] } {
-  const names = new Set(
-    model.hiddenDependencies?.flatMap(({ needs }) =>
-      needs.kind === "node" ? needs.name : needs.kind === "someNode" ? needs.names : [],
-    ),
-  );
+  const names = new Set(model.recordedNodes);
   const nodeLosses = model.topology.nodes
     .filter(({ name }) => names.has(name))
     .flatMap(({ id, name }) =>

@@ -59,9 +59,9 @@ export function modelOfCopy({ scenario }: PortableScenario, original: OpenedScen
   return comparableModel({ ...original, parsed: { ...original.parsed, scenario, written: undefined } });
 }
 
-/** It leaves out the order of the objects and applications, and the text that only a user's own policy can read. */
+/** It includes the evidence, and leaves out the order of the objects and applications, and the text that only a user's own policy can read. */
 export function comparableModel(opened: OpenedScenario): unknown {
-  const model = compileOpened({ ...opened, policies: [] }, [], new Problems())?.compiled.model;
+  const { model, evidence } = compileOpened({ ...opened, policies: [] }, [], new Problems())?.compiled ?? {};
   // A copy states the effect of such a setting in a rule, but not its name.
   const applications = (model?.applications ?? []).map(
     ({ noFailoverSetting: _, ...application }) => application,
@@ -69,6 +69,7 @@ export function comparableModel(opened: OpenedScenario): unknown {
   return reducedModel(
     model && {
       ...model,
+      evidence,
       objects: Object.fromEntries(Map.groupBy(model.objects, subjectOf)),
       applications: Object.fromEntries(Map.groupBy(applications, ({ name }) => name)),
     },

@@ -4,12 +4,12 @@
  */
 
 import { REASONS, type Reason } from "../../assessment/judgement/reasons.ts";
-import { SIMPLIFICATIONS } from "../../assessment/simplifications/table.ts";
 import { selectorsText } from "../../base/failures/failure-selectors.ts";
 import type { SimplificationName } from "../../base/simplification-names.ts";
 import { nameText } from "../../base/words.ts";
 import { wasStarting } from "../../outages/recovery-time.ts";
 import { unrestoredRemedy } from "../../remedies/list/way-back.ts";
+import { simplificationNamed } from "../../simplifications/lists/evidence.ts";
 import { horizonFlag } from "../recovery-text.ts";
 import { witnessCommand } from "../risk-text.ts";
 import type { FactSources } from "./facts/fact.ts";
@@ -107,10 +107,10 @@ function injectingStep(failure: string, sources: FactSources | undefined): strin
 
 /** The user can state the fact, if the scenario has a field for it, or accept the assumption. */
 function assumptionStep(reason: Reason<"doubt" | "simplification">): string {
-  const { remedy } = SIMPLIFICATIONS[reason.name as SimplificationName] ?? {};
+  // A shard of an earlier release can name a simplification that is gone.
+  const { remedy, correction } = simplificationNamed(reason.name as SimplificationName) ?? {};
   const accept = `add an entry with accepts: ${reason.name} to spec.assumptions`;
-  if (reason.name === "storeSetting")
-    return `Correct that setting in the manifests. If it does no harm in your system, ${accept}.`;
+  if (correction !== undefined) return `${correction} If it does no harm in your system, ${accept}.`;
   const stateFact = remedy?.field === reason.field ? `In spec.${remedy.field}, ${remedy.text}.` : undefined;
   if (reason.kind === "simplification") return stateFact ?? `If that holds for your system, ${accept}.`;
   return stateFact === undefined

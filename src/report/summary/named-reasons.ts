@@ -12,6 +12,8 @@
 import type { Judgement } from "../../assessment/judgement/judge.ts";
 import { REASONS, type Reason, type ReasonKind } from "../../assessment/judgement/reasons.ts";
 import { fails, statusOf } from "../../assessment/label.ts";
+import type { SimplificationName } from "../../base/simplification-names.ts";
+import { simplificationNamed } from "../../simplifications/lists/evidence.ts";
 import { uncoveredSentence } from "../uncovered-text.ts";
 import { reasonSentence } from "./reason-text.ts";
 
@@ -64,11 +66,9 @@ export function concernsAny({ candidate }: Reason, candidates: readonly string[]
   return candidate === undefined || candidates.includes(candidate);
 }
 
-const STORE_SETTINGS_MAX = 3;
-
 /**
- * Returns the first reason of each simplification, unless a doubt of the same name says more about it. The settings of stores
- * are unrelated, so several are named.
+ * Returns the first reason of each simplification, unless a doubt of the same name says more about it. A simplification
+ * whose uses are unrelated has several named.
  */
 export function simplificationsAmong(reasons: readonly Reason[]): Reason[] {
   const doubtNames = new Set<string>(
@@ -78,8 +78,8 @@ export function simplificationsAmong(reasons: readonly Reason[]): Reason[] {
     .filter((reason) => reason.kind === "simplification")
     .filter(({ name }) => !doubtNames.has(name));
   return [...Map.groupBy(simplifications, ({ name }) => name)].flatMap(([name, ofName]) => {
-    const byText = Map.groupBy(ofName, ({ text }) => text);
-    const firstOfEachText = [...byText.values()].flatMap((ofText) => ofText.slice(0, 1));
-    return firstOfEachText.slice(0, name === "storeSetting" ? STORE_SETTINGS_MAX : 1);
+    const { namedUsesMax = 1 } = simplificationNamed(name as SimplificationName) ?? {};
+    const byId = Map.groupBy(ofName, ({ id }) => id);
+    return [...byId.values()].flatMap((ofId) => ofId.slice(0, 1)).slice(0, namedUsesMax);
   });
 }

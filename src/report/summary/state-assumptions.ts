@@ -1,15 +1,15 @@
 /** What a met objective takes for granted: that the survivors carry the load, that some pods may wait, and the settled doubts. */
 
-import { DOUBTS } from "../../assessment/doubts/table.ts";
+import { doubtNamed } from "../../assessment/doubts/table.ts";
 import { isMinor, type Judgement, reliesOn } from "../../assessment/judgement/judge.ts";
 import { outcomesIn, requirementsIn } from "../../assessment/judgement/judge-scenario.ts";
+import { fieldOf } from "../../assessment/judgement/reliances.ts";
 import { requiresAnything } from "../../assessment/judgement/requirements.ts";
 import type { ScenarioResults } from "../../assessment/scenario-results.ts";
-import { busyLimit, busyText, servingFractions } from "../../assessment/simplifications/busy-limit.ts";
-import { fieldOf } from "../../assessment/simplifications/table.ts";
 import type { Assumption } from "../../base/assumption.ts";
 import { SECOND } from "../../base/units/time.ts";
 import { listText, nameText } from "../../base/words.ts";
+import { busyLimit, busyText, servingFractions } from "../../simplifications/shared/busy-limit.ts";
 import type { FactSources } from "./facts/fact.ts";
 
 /** `covered` has the results of each policy under each covered failure. */
@@ -48,7 +48,7 @@ export function stateAssumptions(
       : []),
     ...[...new Set(input.placements?.settled?.flatMap(({ name, isPartial }) => (isPartial ? [] : name)))].map(
       (name) => ({
-        text: `${DOUBTS[name]?.assumed}, which does not decide the result`,
+        text: `${doubtNamed(name).assumed}, which does not decide the result`,
         file,
         field: fieldOf(name),
       }),

@@ -14,11 +14,9 @@ import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { compileApplications } from "../applications/compile.ts";
 import type { ResolvedServices } from "../applications/services.ts";
 import { singleStoresOf } from "../applications/single-stores.ts";
-import { storeRisks } from "../applications/store-risks.ts";
 import { unreplicatedStores } from "../applications/unreplicated.ts";
 import { checkScenario } from "../checks.ts";
 import { withShownCopies } from "../evidence/backups.ts";
-import { withHiddenDependencies } from "../evidence/dependencies.ts";
 import { withIngressControllers } from "../evidence/ingress.ts";
 import { checkStandbys } from "../evidence/standbys.ts";
 import { compileExternal } from "../external/compile.ts";
@@ -28,7 +26,7 @@ import { compileStorage } from "../storage/compile.ts";
 import { compileProductClasses } from "../storage/product-settings.ts";
 import { withInstances } from "./across-clusters.ts";
 import { compileActors } from "./actors.ts";
-import { type CompiledCluster, compileCluster, type ModelInput } from "./cluster.ts";
+import { type CompiledCluster, type CompiledModel, compileCluster, type ModelInput } from "./cluster.ts";
 import { addClusterProblems, checkCluster, checkSharedFields, checkTotals } from "./cluster-checks.ts";
 import { warnOfDifferences } from "./cluster-differences.ts";
 import { sizesOf, withClusterReplicas } from "./cluster-replicas.ts";
@@ -60,7 +58,7 @@ export function compileClusterSet(
   spec: ScenarioSpec,
   input: ModelInput,
   context: ObjectContext,
-): Model | undefined {
+): CompiledModel | undefined {
   const { place, problems } = context;
   const { document, scenario } = input.parsed;
   checkSharedFields(spec, place, problems);
@@ -93,7 +91,7 @@ export function compileClusterSet(
     if (compiled !== undefined) checkCluster(compiled.model, cluster, at, own.problems);
     return { name: cluster.input.name, compiled, problems: own.problems };
   });
-  if (names.length === 1) return results[0]?.compiled?.model;
+  if (names.length === 1) return results[0]?.compiled;
   addClusterProblems(results, problems);
   const compiled = results.flatMap((one) => one.compiled ?? []);
   checkTotals(
@@ -108,7 +106,7 @@ function compileShared(
   stated: ScenarioSpec,
   compiled: readonly CompiledCluster[],
   context: ObjectContext,
-): Model {
+): CompiledModel {
   const { place, problems } = context;
   const merged = {
     ...present(compiled[0], "a set has a cluster").written,
@@ -219,7 +217,6 @@ function compileShared(
     ),
     ...(found.undetected.length > 0 && { undetectedStores: found.undetected }),
     ...(singleStores.length > 0 && { singleStores }),
-    ...storeRisks(loaded, found.all, singleStores, topology),
     ...unreplicatedStores(objects, found.found),
     ...(load && { load }),
     ...compileDisks(spec, { topology, controlPlane }, loaded, jobs, context),
@@ -227,7 +224,7 @@ function compileShared(
   const model = withShownCopies(withFailures(withoutFailures, spec, scope, context), spec, loaded, context);
   checkReads(model, spec, context);
   checkStandbys(model, merged.clusters, context);
-  return withHomeClusters(withHiddenDependencies(model, spec, services), spec, context);
+  return { model: withHomeClusters(model, spec, context), sources: { spec, loaded, found, singleStores } };
 }
 
 /** A cluster does not detect an application of which it has no pods, but needs its Services once it is scaled up. */

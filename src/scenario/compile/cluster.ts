@@ -8,7 +8,6 @@ import { type Topology, withSurgeNodes } from "../../topology/topology.ts";
 import { topologyTermsOf } from "../aliases.ts";
 import { compileApplications } from "../applications/compile.ts";
 import { isRecovered, singleStoresOf, standaloneApplication } from "../applications/single-stores.ts";
-import { storeRisks } from "../applications/store-risks.ts";
 import { unreplicatedStores } from "../applications/unreplicated.ts";
 import { declaredMetricsOf } from "../declared-metrics.ts";
 import { CONTROLLER_MANAGER_DEFAULTS, SCENARIO_DEFAULTS } from "../defaults.ts";
@@ -16,7 +15,7 @@ import { controlPlaneOf } from "../detected-control-plane.ts";
 import { withApiAddressTimer } from "../evidence/api-address.ts";
 import { withShownCopies } from "../evidence/backups.ts";
 import { withAutoscalerFlags } from "../evidence/cluster-autoscaler.ts";
-import { withHiddenDependencies } from "../evidence/dependencies.ts";
+import type { ModelSources } from "../evidence/compiled-input.ts";
 import { withKubeadmEndpoint, withKubeadmTimers } from "../evidence/kubeadm.ts";
 import { compileExternal } from "../external/compile.ts";
 import { latencyBoundsOf, needsMeasurement, rtoServicesOf } from "../objectives.ts";
@@ -88,9 +87,13 @@ interface Entry {
   resize(written: WrittenObjects): Resized;
 }
 
-export interface CompiledCluster {
+export interface CompiledModel {
   /** That of one of several clusters has no actors. */
   readonly model: Model;
+  readonly sources: ModelSources;
+}
+
+export interface CompiledCluster extends CompiledModel {
   /** The objects at the size that the manifests give them. */
   readonly written: WrittenObjects;
   /** The runs of its CronJobs. */
@@ -284,7 +287,6 @@ export function compileCluster(
     ...(storage.length > 0 && { storage }),
     ...compileProductClasses(spec, [{ cluster: entry?.index, objects }], topology, context),
     ...(found.undetected.length > 0 && { undetectedStores: found.undetected }),
-    ...storeRisks(loaded, found.all, singles, topology),
     ...unreplicatedStores(objects, found.found),
     ...(load === undefined ? {} : { load }),
     ...compileDisks(spec, { topology, controlPlane }, loaded, jobs, context),
@@ -292,8 +294,8 @@ export function compileCluster(
   };
   const model = withShownCopies(withFailures(withoutFailures, spec, cluster, context), spec, loaded, context);
   if (entry === undefined) checkReads(model, spec, context);
-  const whole = isOneOfSeveral ? model : withHiddenDependencies(model, spec, services);
-  return { model: withStandbyGaps(whole), written, jobs, operated: cluster };
+  const sources = { spec, loaded, found, singleStores: singles };
+  return { model: withStandbyGaps(model), sources, written, jobs, operated: cluster };
 }
 
 function inClusters(topology: Topology, entry: Entry | undefined): Topology {

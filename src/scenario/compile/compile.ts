@@ -18,11 +18,13 @@ import { Problems } from "../../kube/read/problems.ts";
 import { withMigratedNamespaces } from "../../migration/scenario.ts";
 import { defaultProfile } from "../../policies/profiles.ts";
 import { POLICY_REGISTRY } from "../../policies/registry.ts";
+import { detectEvidence, recordedNodesOf } from "../../simplifications/lists/evidence.ts";
 import { addDeclaredAssumptions, withShownFiles } from "../assumptions.ts";
 import { type Calibration, calibrationOf, explicitEntries, hasBusy } from "../busy/calibration.ts";
 import { checkBusy } from "../busy/contradictions.ts";
 import { declaredMetricsOf } from "../declared-metrics.ts";
 import { SCENARIO_DEFAULTS } from "../defaults.ts";
+import { compiledInputOf } from "../evidence/compiled-input.ts";
 import { isEntryPointObject } from "../evidence/entry-point-timers.ts";
 import { Facts } from "../evidence/facts.ts";
 import { isKubeadmConfig } from "../evidence/kubeadm.ts";
@@ -50,7 +52,6 @@ import { damagedStores } from "./data-damage.ts";
 import { checkDisplayNames, displayNamesOf } from "./display-names.ts";
 import { withExactPlacement } from "./exact-placement.ts";
 import { replicationsFor } from "./failures.ts";
-import { compileInputDoubts } from "./input-doubts.ts";
 import { withMachineTypes } from "./machines.ts";
 import { resolveObjectives } from "./objective-failures.ts";
 import { compileObjects, type ObjectContext } from "./objects.ts";
@@ -240,9 +241,10 @@ function compileOnce(
   const sized = withMachineTypes(spec, context);
   const unplaced =
     spec.clusters === undefined
-      ? compileCluster(sized, input, context)?.model
+      ? compileCluster(sized, input, context)
       : compileClusterSet(sized, input, context);
-  const model = unplaced && withSiteRepairs(withExactPlacement(unplaced, sized, context), spec, context);
+  const model =
+    unplaced && withSiteRepairs(withExactPlacement(unplaced.model, sized, context), spec, context);
   checkSchedulerNames(model, policies, place, problems);
   checkQueues(model, policies, place, problems);
   const objectives = resolveObjectives(parsed, model, place, problems);
@@ -259,27 +261,30 @@ function compileOnce(
   if (pool !== undefined) checkPool(parsed, pool, placeBelow(place, "plan", "pool"), problems);
   const plan =
     pool === undefined || min === undefined || max === undefined ? {} : { plan: { pool, min, max } };
-  if (problems.hasErrors || model === undefined) return { objectives, ...plan, problems, model, calibration };
+  if (problems.hasErrors || unplaced === undefined || model === undefined)
+    return { objectives, ...plan, problems, model, calibration };
   const wanted = overrides.replications ?? spec.replications ?? SCENARIO_DEFAULTS.replications;
   const replications = replicationsFor(wanted, model.failures);
   const unmodelled = unmodelledAmong(problems.list());
   const accepted = acceptedIn(scenario);
+  const evidence = detectEvidence(compiledInputOf(model, unplaced.sources, problems.list()));
   const compiled = {
     model: {
       ...withWaitSubjects(model, policies, namedMetrics(spec)),
       ...compileProviderOutage(spec),
       ...displayNamesOf(scenario),
-      ...compileInputDoubts(problems.list(), model),
+      ...recordedNodesOf(evidence),
       ...(spec.linksAfterPower !== undefined && { linksAfterPowerUs: durationUs(spec.linksAfterPower) }),
-      ...(accepted.length > 0 && { acceptedSimplifications: accepted }),
     },
+    evidence,
+    ...(accepted.length > 0 && { acceptedSimplifications: accepted }),
     policies: withTypicalPods(policies, model.arrivals, model.topology),
     replications,
     ...(wanted !== replications && { wantedReplications: wanted }),
     options: overrides.options ?? {},
     assumptions: [
       ...withShownFiles(problems.assumptions(), document),
-      ...conditionalAssumptions(parsed, model),
+      ...conditionalAssumptions(parsed, model, evidence),
     ],
     ...(unmodelled.length > 0 && { unmodelled }),
     declaredMetrics: declaredMetricsOf(spec).map(({ name }) => name),

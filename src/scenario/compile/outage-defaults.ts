@@ -10,6 +10,7 @@
  */
 
 import type { Assumption } from "../../base/assumption.ts";
+import type { EvidenceByName } from "../../base/evidence.ts";
 import { hasTrait } from "../../base/failures/failure-kinds.ts";
 import { qualifiedName } from "../../base/metrics/subject.ts";
 import { termFor } from "../../base/topology-terms.ts";
@@ -23,6 +24,7 @@ import type { Model } from "../../cluster/model/model.ts";
 import { usesEntryFailover } from "../../cluster/model/network.ts";
 import { TAINT_UNREACHABLE } from "../../kube/api/well-known.ts";
 import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { evidenceOf } from "../../simplifications/lists/evidence.ts";
 import { hasRoute } from "../../topology/routing.ts";
 import { meanFailoverUs } from "../applications/describe.ts";
 import { builtInProfile } from "../applications/registry.ts";
@@ -45,6 +47,7 @@ type Default = Required<Pick<Assumption, "text" | "field" | "condition">>;
 export function conditionalAssumptions(
   { file, scenario: { spec } }: ScenarioFile,
   model: Model,
+  evidence: EvidenceByName,
 ): Assumption[] {
   return [
     ...entryTimeDefaults(spec, model),
@@ -57,7 +60,7 @@ export function conditionalAssumptions(
     ...(model.topology.centres.length > 2 ? routingDefaults(model) : []),
     ...failoverDefaults(model),
     ...replicaCopyDefaults(spec, model),
-    ...layoutDefaults(model),
+    ...layoutDefaults(model, evidence),
     ...lagDefaults(spec, model),
   ].map((assumption) => ({ ...assumption, file }));
 }
@@ -222,10 +225,11 @@ function failoverDefaults({ applications = [], failures }: Model): Default[] {
 }
 
 /** Clients can choose these settings at run time, outside the manifests. */
-function layoutDefaults({ applications = [], storeRisks = [] }: Model): Default[] {
+function layoutDefaults({ applications = [] }: Model, evidence: EvidenceByName): Default[] {
+  const risks = evidenceOf("storeSetting", evidence);
   return applications.flatMap(({ name, profile, members, quorum }): Default | [] => {
     const layout = quorum === undefined ? builtInProfile(profile)?.assumedLayout : undefined;
-    const hasKnownRisk = storeRisks.some(({ of, after }) => of === name && after === "podLoss");
+    const hasKnownRisk = risks.some(({ of, after }) => of === name && after === "podLoss");
     if (layout === undefined || hasKnownRisk) return [];
     return {
       text: `${qualifiedName(name)} ${layout}`,

@@ -1,19 +1,19 @@
 /** Finds the add-ons in the cluster that a workload's pods need in order to start, or to read their files. */
 
 import { nameText } from "../../base/words.ts";
-import type { HiddenDependency } from "../../cluster/model/dependencies.ts";
 import type { ClaimSpec } from "../../kube/api/storage.ts";
 import type { WorkloadObject } from "../../kube/api/workloads.ts";
 import { itemsOf } from "../../kube/read/api-rules/rule.ts";
 import type { Field } from "../../kube/read/field.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
 import { ALL_SIGNS, type SecretServerSigns } from "../applications/signs.ts";
-import { dependenciesOn, type Evidence, type Host, podsHost } from "./hosts.ts";
+import type { CompiledInput } from "./compiled-input.ts";
+import { type Host, type HostReference, podsHost, referencesTo } from "./hosts.ts";
 import { runs } from "./infer-calls.ts";
 import { manifestsOf, nameIn, textIn } from "./manifests.ts";
 import { nameOf } from "./service-graph.ts";
 
-export function registries({ graph, resolve }: Evidence): HiddenDependency[] {
+export function registries({ graph, resolve }: CompiledInput): HostReference[] {
   return graph.running.flatMap((workload) => {
     const { containers, initContainers } = workload.template.spec;
     // The first part of an image's name is a host only if it has a dot or a port.
@@ -22,6 +22,7 @@ export function registries({ graph, resolve }: Evidence): HiddenDependency[] {
       .flatMap(({ image }) => /^[^/]*[.:][^/]*(?=\/)/.exec(image)?.[0] ?? []);
     return forStart(
       workload,
+      "registry",
       [...new Set(hosts)].flatMap(resolve),
       "the registry from which they pull their image",
     );
@@ -29,15 +30,15 @@ export function registries({ graph, resolve }: Evidence): HiddenDependency[] {
 }
 
 /** An injected init container, and the mount of a Secrets Store CSI volume, wait until the server answers. */
-export function secretStores(evidence: Evidence): HiddenDependency[] {
-  return ALL_SIGNS.flatMap(({ secretServer }) => (secretServer ? usersOf(secretServer, evidence) : []));
+export function secretStores(input: CompiledInput): HostReference[] {
+  return ALL_SIGNS.flatMap(({ secretServer }) => (secretServer ? usersOf(secretServer, input) : []));
 }
 
 function usersOf(
   { image, provider, injectedAddress }: SecretServerSigns,
-  evidence: Evidence,
-): HiddenDependency[] {
-  const { graph, rawManifests, resolve } = evidence;
+  input: CompiledInput,
+): HostReference[] {
+  const { graph, rawManifests, resolve } = input;
   const servers = podsHost(graph.running.filter((workload) => runs(workload, image)).map(subjectOf));
   const serverAt = (address: string): Host[] => (address === "" ? servers : resolve(address));
   const classes = manifestsOf(rawManifests, "SecretProviderClass").filter(
@@ -45,7 +46,7 @@ function usersOf(
   );
   return graph.running.flatMap((workload) => {
     const injected = injectedAddress(workload.template.annotations);
-    const names = volumesOf(workload, evidence).map((one) =>
+    const names = volumesOf(workload, input).map((one) =>
       textIn(one, "csi", "volumeAttributes", "secretProviderClass"),
     );
     const mounted = classes
@@ -53,16 +54,17 @@ function usersOf(
       .flatMap((manifest) => serverAt(textIn(manifest, "spec", "parameters", provider.addressParameter)));
     return forStart(
       workload,
+      "secrets",
       [...mounted, ...(injected === undefined ? [] : serverAt(injected))],
       "which has their secrets",
     );
   });
 }
 
-export function storageServers(evidence: Evidence): HiddenDependency[] {
-  const { graph, resolve } = evidence;
-  const sourcesOf = volumeSources(evidence);
-  const provisioners = nfsProvisioners(evidence);
+export function storageServers(input: CompiledInput): HostReference[] {
+  const { graph, resolve } = input;
+  const sourcesOf = volumeSources(input);
+  const provisioners = nfsProvisioners(input);
   const attachers = graph.running
     .filter(({ template }) =>
       template.spec.containers.some(({ image }) => /(?:csi|external)-attacher/.test(image)),
@@ -71,17 +73,19 @@ export function storageServers(evidence: Evidence): HiddenDependency[] {
   return graph.running.flatMap((workload) => {
     const [of, sources] = [subjectOf(workload), sourcesOf(workload)];
     const drivers = sources.map((one) => textIn(one, "provisioner") || textIn(one, "csi", "driver"));
-    const addresses = [...sources, ...volumesOf(workload, evidence)].map(serverIn);
+    const addresses = [...sources, ...volumesOf(workload, input)].map(serverIn);
     const servers = [...addresses.flatMap(resolve), ...drivers.flatMap((one) => provisioners.get(one) ?? [])];
     const isAttached = drivers.some((one) => /csi|longhorn/.test(one) && !/nfs|smb|efs|file/.test(one));
     return [
-      ...dependenciesOn(servers, {
+      ...referencesTo(servers, {
+        referrer: `${of} fileServer`,
         users: [of],
         claim: `${nameText(of)} serves`,
         role: "the file server of its volume",
       }),
       ...forStart(
         workload,
+        "attacher",
         podsHost(isAttached ? attachers : []),
         "the CSI controller that attaches their volumes",
       ),
@@ -89,7 +93,7 @@ export function storageServers(evidence: Evidence): HiddenDependency[] {
   });
 }
 
-export function targetRegistration({ model, graph }: Evidence): HiddenDependency[] {
+export function targetRegistration({ model, graph }: CompiledInput): HostReference[] {
   const balancer = model.network.entryPoints?.find((one) => one.kind === "cloudLoadBalancer");
   const hosts = podsHost(
     graph.running.filter((one) => runs(one, /aws-load-balancer-controller/)).map(subjectOf),
@@ -97,13 +101,22 @@ export function targetRegistration({ model, graph }: Evidence): HiddenDependency
   return [...graph.backends]
     .filter(([service]) => balancer?.services[nameOf(service)]?.targets === "pods")
     .flatMap(([, workloads]) =>
-      workloads.flatMap((one) => forStart(one, hosts, "which registers them with the load balancer")),
+      workloads.flatMap((one) =>
+        forStart(one, "registration", hosts, "which registers them with the load balancer"),
+      ),
     );
 }
 
-function forStart(workload: WorkloadObject, hosts: readonly Host[], role: string): HiddenDependency[] {
+/** `need` tells the references of one workload apart. */
+function forStart(
+  workload: WorkloadObject,
+  need: string,
+  hosts: readonly Host[],
+  role: string,
+): HostReference[] {
   const of = subjectOf(workload);
-  return dependenciesOn(hosts, {
+  return referencesTo(hosts, {
+    referrer: `${of} ${need}`,
     users: [of],
     isForStart: true,
     claim: `new pods of ${nameText(of)} start serving`,
@@ -111,7 +124,7 @@ function forStart(workload: WorkloadObject, hosts: readonly Host[], role: string
   });
 }
 
-function volumesOf(workload: WorkloadObject, { configuration }: Evidence): Field[] {
+function volumesOf(workload: WorkloadObject, { configuration }: CompiledInput): Field[] {
   const manifest = configuration.manifestOf(workload);
   return manifest ? itemsOf(manifest.in("spec", "template", "spec", "volumes")) : [];
 }
@@ -126,7 +139,7 @@ function serverIn(source: Field): string {
 }
 
 /** By provisioner: nfs-subdir-external-provisioner names its server, and the Ganesha provisioner is one itself. */
-function nfsProvisioners({ graph, configuration, resolve }: Evidence): Map<string, Host[]> {
+function nfsProvisioners({ graph, configuration, resolve }: CompiledInput): Map<string, Host[]> {
   const entries = graph.running
     .filter((one) => runs(one, /nfs.*provisioner/))
     .flatMap((one) => {
@@ -141,7 +154,7 @@ function nfsProvisioners({ graph, configuration, resolve }: Evidence): Map<strin
 }
 
 /** Gives for each claim of a workload the spec of its volume, or else its class and the volumes that it can bind. */
-function volumeSources({ objects, rawManifests }: Evidence): (workload: WorkloadObject) => Field[] {
+function volumeSources({ objects, rawManifests }: CompiledInput): (workload: WorkloadObject) => Field[] {
   const volumes = new Map(
     manifestsOf(rawManifests, "PersistentVolume").map((one) => [nameIn(one), one.at("spec")]),
   );

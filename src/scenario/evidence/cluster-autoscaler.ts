@@ -5,12 +5,12 @@
  *
  * For example, `--max-nodes-total=3` becomes `maxNodesTotal: 3`, whereas `--new-pod-scale-up-delay=5m` is such a doubt.
  */
+
 import { sumOf } from "../../base/units/lists.ts";
 import { isDeepEqual, valueAt } from "../../base/units/plain-data.ts";
 import { formatDuration, parseCompactDuration } from "../../base/units/time.ts";
 import { listText, nameText } from "../../base/words.ts";
 import { EXPENDABLE_PRIORITY_CUTOFF } from "../../cluster/autoscaling/rules/cluster-autoscaler/scale-up.ts";
-import type { HiddenDependency } from "../../cluster/model/dependencies.ts";
 import {
   AUTOSCALER_FIELD_FLAGS,
   AUTOSCALER_RESTRICTIONS,
@@ -27,7 +27,7 @@ import { bytesOf } from "../scalars.ts";
 import { nodeAutoscaler } from "../schema/autoscaling.ts";
 import type { ScenarioSpec } from "../schema/scenario.ts";
 import { addProblem, placeBelow } from "../shape.ts";
-import type { Evidence } from "./hosts.ts";
+import type { CompiledInput } from "./compiled-input.ts";
 
 type FieldFlag = keyof typeof AUTOSCALER_FIELD_FLAGS;
 
@@ -82,13 +82,8 @@ export function withAutoscalerFlags(
   return { ...spec, autoscaling: { ...spec.autoscaling, nodes } };
 }
 
-export function unsimulatedAutoscalerFlags(evidence: Evidence): HiddenDependency[] {
-  return unsimulatedIn(autoscalersIn(evidence.spec, evidence), evidence.spec, evidence).map((flag) => ({
-    name: "autoscalerFlag",
-    users: ["cluster"],
-    needs: { kind: "noScaleUp" },
-    text: `the Cluster Autoscaler is not held back by ${flag}`,
-  }));
+export function unsimulatedAutoscalerFlags(input: CompiledInput): string[] {
+  return unsimulatedIn(autoscalersIn(input.spec, input), input.spec, input);
 }
 
 /** Returns the flags of each Cluster Autoscaler in the manifests. */

@@ -1,14 +1,15 @@
 /** Finds the gateways and proxies through which calls leave a cluster. */
+
 import { namePattern } from "../../base/name-pattern.ts";
 import { sortTexts } from "../../base/units/lists.ts";
 import { listText, nameText } from "../../base/words.ts";
-import type { HiddenDependency } from "../../cluster/model/dependencies.ts";
 import type { Service } from "../../kube/api/services.ts";
 import type { WorkloadObject } from "../../kube/api/workloads.ts";
 import { itemsOf } from "../../kube/read/api-rules/rule.ts";
 import type { Field } from "../../kube/read/field.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
-import { dependenciesOn, type Evidence, nodeHost } from "./hosts.ts";
+import type { CompiledInput } from "./compiled-input.ts";
+import { type HostReference, nodeHost, referencesTo } from "./hosts.ts";
 import { manifestsOf, nameIn, productManifestsOf, selectorIn, textIn } from "./manifests.ts";
 import { nameOf } from "./service-graph.ts";
 
@@ -17,9 +18,9 @@ const PRIVATE_HOST = /\.(?:internal|local|(?:rds|cache|docdb|vpce)\.amazonaws\.c
 const CLAIM = "calls leave the cluster";
 
 /** In a VPC of its own, eksctl by default routes all private subnets through the first zone (`singleNAT` in pkg/cfn/builder). */
-export function natGateways(evidence: Evidence): HiddenDependency[] {
-  const { model, rawManifests } = evidence;
-  return manifestsOf(rawManifests, "ClusterConfig").flatMap((config): HiddenDependency[] => {
+export function natGateways(input: CompiledInput): HostReference[] {
+  const { model, rawManifests } = input;
+  return manifestsOf(rawManifests, "ClusterConfig").flatMap((config): HostReference[] => {
     const groups = ["nodeGroups", "managedNodeGroups"].flatMap((key) => itemsOf(config.at(key)));
     const mode = textIn(config, "vpc", "nat", "gateway");
     const isPrivate =
@@ -28,30 +29,36 @@ export function natGateways(evidence: Evidence): HiddenDependency[] {
     const zone = textIn(itemsOf(config.at("availabilityZones"))[0]);
     const centre = model.topology.centres.find(({ name }) => name === zone)?.id;
     const label = `the only NAT gateway (vpc.nat.gateway: Single in ClusterConfig ${nameIn(config)})`;
-    const hosts = [{ name: "singleZone", needs: { kind: "centre", centre }, label }] as const;
+    const hosts = [{ kind: "zone", centre, label }] as const;
+    const referrer = `ClusterConfig ${nameIn(config)}`;
     const role = centre === undefined ? "which may be in the lost zone" : `which is in zone ${zone}`;
-    const calls = callsOutside(evidence, (one) => isOnInternet(one, evidence));
+    const calls = callsOutside(input, (one) => isOnInternet(one, input));
     const claim = `calls reach ${listText([...new Set(calls.map(({ service }) => service))])}`;
     return [
-      ...dependenciesOn(hosts, { users: calls.map(({ from }) => from), claim, role }),
-      ...dependenciesOn(hosts, { users: ["cluster"], isForStart: true, claim: "nodes pull images", role }),
+      ...referencesTo(hosts, { referrer, users: calls.map(({ from }) => from), claim, role }),
+      ...referencesTo(hosts, {
+        referrer: `${referrer} images`,
+        users: ["cluster"],
+        isForStart: true,
+        claim: "nodes pull images",
+        role,
+      }),
     ];
   });
 }
 
 /** Cilium takes the first matching node by name for each gateway, whatever its health. */
-export function ciliumGateways(evidence: Evidence): HiddenDependency[] {
-  return productManifestsOf(evidence.rawManifests, "CiliumEgressGatewayPolicy").flatMap((policy) => {
+export function ciliumGateways(input: CompiledInput): HostReference[] {
+  return productManifestsOf(input.rawManifests, "CiliumEgressGatewayPolicy").flatMap((policy) => {
     const listed = itemsOf(policy.in("spec", "egressGateways"));
     const nodes = (listed.length > 0 ? listed : [policy.in("spec", "egressGateway")]).flatMap((gateway) => {
       const selects = selectorIn(gateway.at("nodeSelector"));
-      const names = evidence.model.topology.nodes.flatMap(({ name, labels }) =>
-        selects(labels) ? name : [],
-      );
+      const names = input.model.topology.nodes.flatMap(({ name, labels }) => (selects(labels) ? name : []));
       return sortTexts(names).slice(0, 1);
     });
-    return dependenciesOn(nodes.map(nodeHost), {
-      users: selectedCallers(itemsOf(policy.in("spec", "selectors")), evidence),
+    return referencesTo(nodes.map(nodeHost), {
+      referrer: `CiliumEgressGatewayPolicy ${nameIn(policy)}`,
+      users: selectedCallers(itemsOf(policy.in("spec", "selectors")), input),
       claim: CLAIM,
       role: `the gateway of CiliumEgressGatewayPolicy ${nameIn(policy)}, which does not fail over`,
     });
@@ -59,13 +66,14 @@ export function ciliumGateways(evidence: Evidence): HiddenDependency[] {
 }
 
 /** OVN-Kubernetes moves an egress IP, but only among the nodes with this label. */
-export function egressIps(evidence: Evidence): HiddenDependency[] {
-  return manifestsOf(evidence.rawManifests, "EgressIP").flatMap((address) => {
-    const nodes = evidence.model.topology.nodes.filter(
+export function egressIps(input: CompiledInput): HostReference[] {
+  return manifestsOf(input.rawManifests, "EgressIP").flatMap((address) => {
+    const nodes = input.model.topology.nodes.filter(
       ({ labels }) => "k8s.ovn.org/egress-assignable" in labels,
     );
-    return dependenciesOn(nodes.length === 1 ? nodes.map(({ name }) => nodeHost(name)) : [], {
-      users: selectedCallers([address.at("spec")], evidence),
+    return referencesTo(nodes.length === 1 ? nodes.map(({ name }) => nodeHost(name)) : [], {
+      referrer: `EgressIP ${nameIn(address)}`,
+      users: selectedCallers([address.at("spec")], input),
       claim: CLAIM,
       role: `the only node that can hold EgressIP ${nameIn(address)}`,
     });
@@ -73,36 +81,38 @@ export function egressIps(evidence: Evidence): HiddenDependency[] {
 }
 
 /** In Istio, a VirtualService for an external host names the egress gateway as a destination. */
-export function meshGateways(evidence: Evidence): HiddenDependency[] {
-  return manifestsOf(evidence.rawManifests, "VirtualService").flatMap((manifest) => {
+export function meshGateways(input: CompiledInput): HostReference[] {
+  return manifestsOf(input.rawManifests, "VirtualService").flatMap((manifest) => {
     // Without `gateways`, it applies to the mesh.
     const appliesTo = itemsOf(manifest.in("spec", "gateways")).map((one) => textIn(one));
     if (appliesTo.length > 0 && !appliesTo.includes("mesh")) return [];
     const hosts = itemsOf(manifest.in("spec", "hosts")).map((one) => namePattern(textIn(one)));
-    const calls = callsOutside(evidence, (one) =>
-      hosts.some((host) => host.test(externalNameOf(one, evidence))),
-    );
+    const calls = callsOutside(input, (one) => hosts.some((host) => host.test(externalNameOf(one, input))));
     const gateways = ["http", "tls", "tcp"]
       .flatMap((protocol) => itemsOf(manifest.in("spec", protocol)))
       .flatMap((rule) => itemsOf(rule.at("route")))
-      .flatMap((route) => evidence.resolve(textIn(route, "destination", "host")));
+      .flatMap((route) => input.resolve(textIn(route, "destination", "host")));
     const role = `the egress gateway of VirtualService ${nameIn(manifest)}`;
-    return dependenciesOn(gateways, { users: calls.map(({ from }) => from), claim: CLAIM, role });
+    return referencesTo(gateways, {
+      referrer: `VirtualService ${nameIn(manifest)}`,
+      users: calls.map(({ from }) => from),
+      claim: CLAIM,
+      role,
+    });
   });
 }
 
-export function forwardProxies(evidence: Evidence): HiddenDependency[] {
-  const { graph, resolve } = evidence;
-  const callers = new Set(
-    callsOutside(evidence, (one) => isOnInternet(one, evidence)).map(({ from }) => from),
-  );
+export function forwardProxies(input: CompiledInput): HostReference[] {
+  const { graph, resolve } = input;
+  const callers = new Set(callsOutside(input, (one) => isOnInternet(one, input)).map(({ from }) => from));
   return [...graph.settings].flatMap(([workload, settings]) => {
     const of = subjectOf(workload);
     const proxy = callers.has(of) && settings.find(({ name }) => /^https?_proxy$/i.test(name));
     if (!proxy) return [];
     const host = /^(?:\w+:\/\/)?(?:.*@)?([\w.-]*)/.exec(proxy.text)?.[1] ?? "";
     const hosts = host.includes(".") ? [host] : [host, `${host}.${workload.metadata.namespace}`];
-    return dependenciesOn(hosts.flatMap(resolve), {
+    return referencesTo(hosts.flatMap(resolve), {
+      referrer: `${of} proxy`,
       users: [of],
       claim: CLAIM,
       role: `the ${proxy.name} of ${nameText(of)}`,
@@ -110,9 +120,9 @@ export function forwardProxies(evidence: Evidence): HiddenDependency[] {
   });
 }
 
-function selectedCallers(selectors: readonly Field[], evidence: Evidence): string[] {
-  const { graph, objects, spec } = evidence;
-  const callers = new Set(callsOutside(evidence, () => true).map(({ from }) => from));
+function selectedCallers(selectors: readonly Field[], input: CompiledInput): string[] {
+  const { graph, objects, spec } = input;
+  const callers = new Set(callsOutside(input, () => true).map(({ from }) => from));
   const namespaces = new Map(
     objects.filter((one) => one.kind === "Namespace").map(({ metadata }) => [metadata.name, metadata.labels]),
   );
@@ -132,23 +142,23 @@ function selectedCallers(selectors: readonly Field[], evidence: Evidence): strin
     .filter((of) => spec.workload?.calls === undefined || callers.has(of));
 }
 
-function callsOutside(evidence: Evidence, counts: (service: Service) => boolean) {
-  const names = evidence.objects
+function callsOutside(input: CompiledInput, counts: (service: Service) => boolean) {
+  const names = input.objects
     .filter((one) => one.kind === "Service")
     .filter((one) => one.type === "ExternalName" || one.externalStore !== undefined)
-    .filter((one) => !CLUSTER_HOST.test(externalNameOf(one, evidence)) && counts(one))
+    .filter((one) => !CLUSTER_HOST.test(externalNameOf(one, input)) && counts(one))
     .map(nameOf);
-  return (evidence.model.discovery?.calls ?? []).filter(
+  return (input.model.discovery?.calls ?? []).filter(
     (one) => one.fraction > 0 && names.includes(`${one.namespace}/${one.service}`),
   );
 }
 
 /** A preset is a managed store in the private network. So is a service without a host name in a site with nodes. */
-function isOnInternet(service: Service, evidence: Evidence): boolean {
-  const { spec, model } = evidence;
+function isOnInternet(service: Service, input: CompiledInput): boolean {
+  const { spec, model } = input;
   if (spec.external?.some(({ name, preset }) => preset && `external/${name}` === service.externalStore))
     return false;
-  const host = externalNameOf(service, evidence);
+  const host = externalNameOf(service, input);
   if (host !== "") return !PRIVATE_HOST.test(host);
   const { centres, nodes } = model.topology;
   const sites = model.placedStores
@@ -157,6 +167,6 @@ function isOnInternet(service: Service, evidence: Evidence): boolean {
   return !nodes.some(({ centre }) => sites?.includes(centres[centre]?.site));
 }
 
-function externalNameOf(service: Service, { configuration }: Evidence): string {
+function externalNameOf(service: Service, { configuration }: CompiledInput): string {
   return textIn(configuration.manifestOf(service), "spec", "externalName");
 }

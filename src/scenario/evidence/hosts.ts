@@ -1,32 +1,50 @@
 /** Resolves an address in a manifest to the node or the workloads that answer it. */
-import { listText, nameText, subjectText } from "../../base/words.ts";
-import type { HiddenDependency } from "../../cluster/model/dependencies.ts";
+import { listText, subjectText } from "../../base/words.ts";
 import type { Model } from "../../cluster/model/model.ts";
 import { itemsOf } from "../../kube/read/api-rules/rule.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
 import type { WrittenObjects } from "../compile/objects.ts";
-import type { ScenarioSpec } from "../schema/scenario.ts";
 import { externalDnsNames } from "./external-dns.ts";
 import { manifestsOf, nameIn, textIn } from "./manifests.ts";
 import { nameOf, type ServiceGraph } from "./service-graph.ts";
 
-export interface Evidence extends WrittenObjects {
-  readonly spec: ScenarioSpec;
-  readonly model: Model;
-  readonly graph: ServiceGraph;
-  /** Takes a host, with or without a scheme, port and path. It returns nothing for one outside the cluster. */
-  resolve(address: string): Host[];
+export type Host = { readonly label: string } & (
+  | { readonly kind: "node"; readonly name: string }
+  | { readonly kind: "pods"; readonly workloads: readonly string[] }
+  /** Without `centre`, the input does not say which zone it is in. */
+  | { readonly kind: "zone"; readonly centre: number | undefined }
+);
+
+/** A place in the manifests that names a host. In words, "CLAIM without HOST, ROLE", unless "CLIENT needs HOST, ROLE". */
+export interface HostReference {
+  /** Identifies the place, such as `EgressIP shop`. It can name several hosts. */
+  readonly referrer: string;
+  readonly host: Host;
+  /** The dependent workloads. `cluster` stands for all. */
+  readonly users: readonly string[];
+  /** Set if only new pods need the host. */
+  readonly isForStart?: true;
+  /** Set if the host is the address of the API. */
+  readonly isApi?: true;
+  readonly claim: string;
+  readonly role: string;
+  /** The default is the first user. */
+  readonly client?: string | undefined;
 }
 
-export interface Host extends Pick<HiddenDependency, "name" | "needs"> {
-  readonly label: string;
+/** A host without users is left out. */
+export function referencesTo(
+  hosts: readonly Host[],
+  reference: Omit<HostReference, "host">,
+): HostReference[] {
+  return reference.users.length === 0 ? [] : hosts.map((host) => ({ ...reference, host }));
 }
 
 export function hostResolver(
   model: Model,
   written: WrittenObjects,
   graph: ServiceGraph,
-): Evidence["resolve"] {
+): (address: string) => Host[] {
   const nodeAt = nodeResolver(
     model.topology.nodes.map(({ name }) => name),
     written,
@@ -61,37 +79,12 @@ export function nodeResolver(
 }
 
 export function nodeHost(name: string): Host {
-  return { name: "singleNode", needs: { kind: "node", name }, label: `node ${name}` };
+  return { kind: "node", name, label: `node ${name}` };
 }
 
 export function podsHost(workloads: readonly string[]): Host[] {
   if (workloads.length === 0) return [];
-  return [
-    { name: "lostAddOn", needs: { kind: "somePod", workloads }, label: listText(workloads.map(subjectText)) },
-  ];
-}
-
-/** The text reads "CLAIM without HOST, ROLE", and the worse reading "CLIENT needs HOST, ROLE". */
-interface Words {
-  readonly claim: string;
-  readonly role: string;
-  /** The default is the first user. */
-  readonly client?: string | undefined;
-}
-
-export function dependenciesOn(
-  hosts: readonly Host[],
-  { claim, role, client, ...rest }: Pick<HiddenDependency, "users" | "isForStart" | "isApi"> & Words,
-): HiddenDependency[] {
-  const [user] = rest.users;
-  if (user === undefined) return [];
-  const subject = client ?? (user === "cluster" ? "every request" : nameText(user));
-  return hosts.map(({ label, ...host }) => ({
-    ...host,
-    ...rest,
-    text: `${claim} without ${label}, ${role}`,
-    ...(!rest.isForStart && { worse: `${subject} needs ${label}, ${role}` }),
-  }));
+  return [{ kind: "pods", workloads, label: listText(workloads.map(subjectText)) }];
 }
 
 /** Returns the workloads of each Service behind a name, an IP address or a `:NODEPORT`. */

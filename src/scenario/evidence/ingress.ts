@@ -1,14 +1,15 @@
 /** Puts the ingress controllers that the manifests show on the path of the users, or makes them a doubt. */
+
 import { withNamespace } from "../../base/metrics/subject.ts";
 import { nameText } from "../../base/words.ts";
-import type { HiddenDependency } from "../../cluster/model/dependencies.ts";
 import type { WorkloadObject } from "../../kube/api/workloads.ts";
 import { asksForCloud, type Exposure, exposures, routesOf } from "../../kube/rules/exposure.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
 import type { ObjectContext, WrittenObjects } from "../compile/objects.ts";
 import type { ScenarioSpec } from "../schema/scenario.ts";
+import type { CompiledInput } from "./compiled-input.ts";
 import { assumeFact, type Completed } from "./facts.ts";
-import { dependenciesOn, type Evidence, podsHost } from "./hosts.ts";
+import { type HostReference, podsHost, referencesTo } from "./hosts.ts";
 import {
   ingressControllers,
   ingressEntryPoint,
@@ -79,7 +80,7 @@ export function unlistedControllers({
   objects,
   graph,
   configuration,
-}: Evidence): HiddenDependency[] {
+}: CompiledInput): HostReference[] {
   const all = [...exposures(objects).values()];
   const routed = all.filter(({ proxyRoutes }) => proxyRoutes.length > 0);
   const proxies = routed.length === 0 ? [] : routingProxies(objects);
@@ -101,7 +102,8 @@ export function unlistedControllers({
     // The scenario says that the users come through the provider's load balancer, which has a route of its own.
     if (isSimulated || (hasCloud && asksForCloud(exposure))) return [];
     return [...servers].flatMap((proxy) =>
-      dependenciesOn(podsHost([subjectOf(proxy)]), {
+      referencesTo(podsHost([subjectOf(proxy)]), {
+        referrer: `${subjectOf(exposure.service)} route`,
         users: (graph.backends.get(exposure.service) ?? []).map(subjectOf),
         claim: `users reach ${nameText(subjectOf(exposure.service))}`,
         role: "an ingress controller that may serve its route",

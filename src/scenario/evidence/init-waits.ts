@@ -8,17 +8,13 @@
  * For example, `until nc -z hints 8080; do sleep 2; done` waits, whereas `for i in 1 2 3; do nc -z hints 8080; done; true` does not.
  */
 
-import { nameText } from "../../base/words.ts";
-import type { HiddenDependency } from "../../cluster/model/dependencies.ts";
 import type { Service } from "../../kube/api/services.ts";
 import type { WorkloadObject } from "../../kube/api/workloads.ts";
 import type { PodConfiguration } from "../../kube/read/pod-configuration.ts";
-import { subjectOf } from "../../kube/rules/workload-kinds.ts";
 import { anySign } from "../applications/signs.ts";
 import { addressesIn } from "./addresses.ts";
-import type { Evidence } from "./hosts.ts";
 import { type InitWait, namedWaitsOf } from "./named-services.ts";
-import { nameOf, type ServiceGraph } from "./service-graph.ts";
+import type { ServiceGraph } from "./service-graph.ts";
 
 const STORE_CLIENT = anySign(({ clients }) => clients);
 /** The programs with which scripts probe a Service. Bitnami's scripts have functions such as `postgresql_remote_execute`. */
@@ -38,16 +34,6 @@ const BOUND = /\s-(?:lt|le|gt|ge|eq)\s+"?\$?\w*[1-9a-z]|(?<![\w-])timeout\s+\d+\
 const RETRIES = /\bfor\s.*\bsleep\b/s;
 const FAILURE = /\bexit\s+[1-9]/;
 const SUCCESS_AT_END = /(?:\|\||[;\n])\s*(?:true|:|exit 0|echo\b[^;\n]*)[\s;'"]*$/;
-
-export function initWaits({ graph, configuration }: Evidence): HiddenDependency[] {
-  return waitsIn(graph, configuration).map(({ from, to, container }) => ({
-    name: "waitingInitContainer",
-    users: [subjectOf(from)],
-    needs: { kind: "somePod", workloads: (graph.backends.get(to) ?? []).map(subjectOf) },
-    isForStart: true,
-    text: `new pods of ${nameText(subjectOf(from))} start without ${nameOf(to)}, for which their init container ${container} waits and which lost its pods`,
-  }));
-}
 
 export function waitsIn(graph: ServiceGraph, configuration: PodConfiguration): InitWait[] {
   return graph.running.flatMap((from) => {

@@ -1,13 +1,12 @@
-/** Finds the single nodes, zones and proxies on the paths into and within a cluster. */
+/** Finds the single nodes and proxies on the paths into and within a cluster. */
 
 import { nameText } from "../../base/words.ts";
-import type { HiddenDependency } from "../../cluster/model/dependencies.ts";
 import { itemsOf } from "../../kube/read/api-rules/rule.ts";
-import { PLACEHOLDER } from "../../kube/read/reduce/allowed-annotations.ts";
-import { exposures } from "../../kube/rules/exposure.ts";
+import { type Exposure, exposures } from "../../kube/rules/exposure.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { CompiledInput } from "./compiled-input.ts";
 import { externalDnsNames } from "./external-dns.ts";
-import { dependenciesOn, type Evidence } from "./hosts.ts";
+import { type HostReference, referencesTo } from "./hosts.ts";
 import { runs } from "./infer-calls.ts";
 import { routingProxies } from "./ingress-controllers.ts";
 import { kubeadmEndpoints } from "./kubeadm.ts";
@@ -47,12 +46,12 @@ const CONFIGURED = [
 ];
 
 const NETWORK_AGENT = /cilium|calico|flannel|kube-router/;
-const SUBNETS = "service.beta.kubernetes.io/aws-load-balancer-subnets";
 
-export function clusterAddresses(evidence: Evidence): HiddenDependency[] {
-  const { spec, model, rawManifests, graph, configuration, resolve } = evidence;
+export function clusterAddresses(input: CompiledInput): HostReference[] {
+  const { spec, model, rawManifests, graph, configuration, resolve } = input;
   const inMaps = manifestsOf(rawManifests, "ConfigMap").flatMap((manifest) =>
-    CONFIGURED.filter(({ map }) => map === nameIn(manifest)).map(({ key, pattern, client, role }) => ({
+    CONFIGURED.filter(({ map }) => map === nameIn(manifest)).map(({ map, key, pattern, client, role }) => ({
+      referrer: `ConfigMap ${map}`,
       address: pattern.exec(textIn(manifest, "data", key))?.[1] ?? "",
       ...(client ? ofApi(client) : { claim: "external names resolve" }),
       role,
@@ -60,7 +59,8 @@ export function clusterAddresses(evidence: Evidence): HiddenDependency[] {
   );
   const { clients, instances } = model.controlPlane.apiServers;
   const isStated = typeof clients === "number" || spec.controlPlane?.apiServer?.clients !== undefined;
-  const ofKubeadm = (isStated ? [] : kubeadmEndpoints(evidence)).map((address) => ({
+  const ofKubeadm = (isStated ? [] : kubeadmEndpoints(input)).map((address) => ({
+    referrer: "controlPlaneEndpoint",
     address,
     ...ofApi("each kubelet"),
     role: "which is kubeadm's controlPlaneEndpoint",
@@ -68,18 +68,19 @@ export function clusterAddresses(evidence: Evidence): HiddenDependency[] {
   const inAgents = graph.running
     .filter((one) => one.kind === "DaemonSet" && runs(one, NETWORK_AGENT))
     .map((one) => ({
+      referrer: `${subjectOf(one)} api`,
       address:
         configuration.settingsOf(one).find(({ name }) => name === "KUBERNETES_SERVICE_HOST")?.text ?? "",
       ...ofApi(nameText(subjectOf(one))),
       role: "its KUBERNETES_SERVICE_HOST",
     }));
-  const isSimulated = ({ isApi, needs }: HiddenDependency): boolean =>
+  const isSimulated = ({ isApi, host }: HostReference): boolean =>
     isApi === true &&
     typeof clients === "number" &&
-    needs.kind === "node" &&
-    instances[clients]?.name === `kube-apiserver-${needs.name}`;
+    host.kind === "node" &&
+    instances[clients]?.name === `kube-apiserver-${host.name}`;
   return [...ofKubeadm, ...inMaps, ...inAgents]
-    .flatMap(({ address, ...words }) => dependenciesOn(resolve(address), { users: ["cluster"], ...words }))
+    .flatMap(({ address, ...words }) => referencesTo(resolve(address), { users: ["cluster"], ...words }))
     .filter((one) => !isSimulated(one));
 }
 
@@ -87,42 +88,44 @@ function ofApi(client: string) {
   return { client, claim: `${client} reaches the API`, isApi: true } as const;
 }
 
-export function entrances({ model, objects, graph, configuration, resolve }: Evidence): HiddenDependency[] {
-  const { entryPoints = [] } = model.network;
-  const ingresses = entryPoints.filter((one) => one.kind === "ingress");
-  const hasOneZone = entryPoints.some((one) => one.kind === "cloudLoadBalancer" && one.centres.length === 1);
-  const controllers = routingProxies(objects).map(subjectOf);
-  const all = [...exposures(objects).values()].map((one) => ({
-    ...one,
-    behind: (graph.backends.get(one.service) ?? []).map(subjectOf),
-  }));
-  const routed = all.flatMap(({ proxyRoutes, behind }) => (proxyRoutes.length > 0 ? behind : []));
-  return all.flatMap(({ service, proxyRoutes, behind }): HiddenDependency[] => {
-    const isEntryPoint = ingresses.some((one) => nameOf(service) === `${one.namespace}/${one.service}`);
-    const users = isEntryPoint
-      ? ["cluster"]
-      : behind.some((one) => controllers.includes(one))
-        ? [...behind, ...routed]
-        : behind;
-    const claim = `users reach ${nameText(subjectOf(service))}`;
+/** Finds the Services whose only external address is that of a host in the cluster. */
+export function externalAddresses(input: CompiledInput): HostReference[] {
+  const { configuration, resolve } = input;
+  return entrancesIn(input).flatMap(({ service, proxyRoutes, users }) => {
     const manifest = configuration.manifestOf(service);
     const [address = "", ...others] = new Set([
-      ...(manifest ? itemsOf(manifest.in("spec", "externalIPs")) : []).map((one) => textIn(one)),
+      ...(manifest ? itemsOf(manifest.in("spec", "externalIPs")) : []).map((item) => textIn(item)),
       ...[service, ...proxyRoutes].flatMap(({ metadata }) =>
         externalDnsNames(metadata.annotations, "target"),
       ),
     ]);
-    const onHost = dependenciesOn(others.length > 0 ? [] : resolve(address), {
+    return referencesTo(others.length > 0 ? [] : resolve(address), {
+      referrer: `${subjectOf(service)} address`,
       users,
-      claim,
+      claim: `users reach ${nameText(subjectOf(service))}`,
       role: "which has its only external address",
     });
-    const subnets = service.metadata.annotations[SUBNETS]?.split(",").filter((one) => one.trim() !== "");
-    // Reduced copies of earlier versions have one placeholder for any number of subnets.
-    if (hasOneZone || subnets?.length !== 1 || subnets[0] === PLACEHOLDER || service.type !== "LoadBalancer")
-      return onHost;
-    const subnet = `the only subnet of the load balancer of ${nameText(subjectOf(service))} (aws-load-balancer-subnets)`;
-    const [text, worse] = [`${subnet} is not in the lost zone`, `${subnet} is in the lost zone`];
-    return [...onHost, { name: "singleZone", users, needs: { kind: "centre" }, text, worse }];
+  });
+}
+
+/** A Service that is exposed to the outside. */
+interface Entrance extends Exposure {
+  /** The workloads that are reached through it. `cluster` stands for all. */
+  readonly users: readonly string[];
+}
+
+export function entrancesIn({ model, objects, graph }: CompiledInput): Entrance[] {
+  const ingresses = (model.network.entryPoints ?? []).filter((entry) => entry.kind === "ingress");
+  const controllers = routingProxies(objects).map(subjectOf);
+  const all = [...exposures(objects).values()];
+  const workloadsOf = ({ service }: Exposure): string[] => (graph.backends.get(service) ?? []).map(subjectOf);
+  const routed = all.filter(({ proxyRoutes }) => proxyRoutes.length > 0).flatMap(workloadsOf);
+  return all.map((exposure) => {
+    const name = nameOf(exposure.service);
+    if (ingresses.some(({ namespace, service }) => name === `${namespace}/${service}`))
+      return { ...exposure, users: ["cluster"] };
+    const behind = workloadsOf(exposure);
+    const isController = behind.some((workload) => controllers.includes(workload));
+    return { ...exposure, users: isController ? [...behind, ...routed] : behind };
   });
 }

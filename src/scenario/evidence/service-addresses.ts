@@ -13,7 +13,6 @@ import { present } from "../../base/assert.ts";
 import { formatDuration } from "../../base/units/time.ts";
 import { listText, nameText } from "../../base/words.ts";
 import type { EntryPointModel } from "../../cluster/entry-points/rules/model.ts";
-import type { HiddenDependency } from "../../cluster/model/dependencies.ts";
 import type { TrafficModel } from "../../cluster/model/network.ts";
 import type { Service } from "../../kube/api/services.ts";
 import type { Field } from "../../kube/read/field.ts";
@@ -29,7 +28,6 @@ import type { ScenarioSpec } from "../schema/scenario.ts";
 import { placeBelow } from "../shape.ts";
 import { withHolderTimers } from "./entry-point-timers.ts";
 import { assumeFact } from "./facts.ts";
-import type { Evidence } from "./hosts.ts";
 
 interface AddressSources {
   readonly spec: ScenarioSpec;
@@ -115,81 +113,8 @@ export function announcedAddresses(
   });
 }
 
-/** Finds the announcements on which users may depend, although their entry points do not have them. */
-export function unsimulatedAddresses(evidence: Evidence): HiddenDependency[] {
-  const { spec, model, graph } = evidence;
-  const { topology, traffic, network } = model;
-  const chain = network.entryPoints ?? [];
-  const onNodes = chain
-    .filter((entry) => entry.kind === "vrrp" || entry.kind === "bgp")
-    .filter(({ hosts }) => hosts.every(({ node }) => node >= 0));
-  // Any other entry point sends the requests to the nodes' own addresses.
-  if (onNodes.length === 0 && !leavesAddressesOpen(chain)) return [];
-  return usedAddresses(chain, { spec, written: evidence, topology, traffic }).flatMap(
-    ({ name, service, byCluster }) => {
-      const passed = onNodes.find(({ bypassedBy }) => !bypassedBy?.includes(name));
-      const users = (graph.backends.get(service) ?? []).map(subjectOf);
-      const claim = `users reach ${nameText(subjectOf(service))}`;
-      // The scenario's own entry point says which protocol the users rely on, and that the address is announced.
-      const isStated = passed !== undefined && passed.announcedBy === undefined;
-      // A name can lead users past an address in a centre without its nodes. The doubt about that covers only a shared one.
-      const isSkippable = chain[0]?.kind === "dns" && passed?.bypassedBy !== undefined;
-      return byCluster
-        .flat()
-        .filter(({ kind, nodes }) => !isStated || (kind === passed.kind && nodes.length > 0))
-        .flatMap((announcement) => needsOf(announcement, passed, isSkippable, topology))
-        .map(
-          ({ needs, clause }): HiddenDependency => ({
-            name: "serviceAddress",
-            users,
-            needs,
-            text: `${claim} ${clause}`,
-          }),
-        );
-    },
-  );
-}
-
-/** Returns what the announcement needs beyond what the entry point `passed` simulates. */
-function needsOf(
-  announcement: Announcement,
-  passed: EntryPointModel | undefined,
-  isSkippable: boolean,
-  topology: Topology,
-): { readonly needs: HiddenDependency["needs"]; readonly clause: string }[] {
-  const { nodes, source, lease } = announcement;
-  if (nodes.length === 0)
-    return [
-      {
-        needs: { kind: "absent" },
-        clause: `through any node, although ${source} gives its address to no known node`,
-      },
-    ];
-  const ids = new Set(nodes.map(({ id }) => id));
-  const clusters = new Set(nodes.map(({ centre }) => clusterOfCentre(topology, centre)));
-  // Without a host, the users can enter at any node.
-  const entered =
-    (isSkippable ? undefined : passed)?.hosts.map(({ node }) => node) ??
-    topology.nodes.flatMap(({ id, joinsAtUs }) => (joinsAtUs === undefined ? id : []));
-  const hasNodes = entered.every(
-    (id) =>
-      ids.has(id) ||
-      !clusters.has(clusterOfCentre(topology, present(topology.nodes[id], "a host is a node").centre)),
-  );
-  const hasLease = passed?.kind === "vrrp" && passed.renewDeadlineUs !== undefined;
-  const ofNodes = {
-    needs: { kind: "someNode", names: nodes.map(({ name }) => name) },
-    clause: `without ${nodesText(announcement, topology)}, to which ${source} may confine its address`,
-  } as const;
-  const ofLease = lease && {
-    needs: { kind: "quorum", toleratedUs: lease.renewDeadlineUs } as const,
-    clause: `without the API, although ${source} may hold its address with a Lease`,
-  };
-  return [...(hasNodes ? [] : [ofNodes]), ...(ofLease && !hasLease ? [ofLease] : [])];
-}
-
 /** Returns the address of each Service that has users or a health check outside the cluster. */
-function usedAddresses(chain: readonly EntryPointModel[], sources: AddressSources): UsedAddress[] {
+export function usedAddresses(chain: readonly EntryPointModel[], sources: AddressSources): UsedAddress[] {
   const { spec, written, topology, traffic } = sources;
   // One of several clusters is compiled by itself first, but their entry points are compiled together.
   const clusters = written.clusters ?? (clusterNames(topology).length === 1 ? [written] : []);
@@ -274,7 +199,7 @@ function entryPointOf(
   }));
 }
 
-function nodesText({ nodes }: Announcement, { centres }: Topology): string {
+export function nodesText({ nodes }: Announcement, { centres }: Topology): string {
   const places = centres
     .filter(({ id }) => nodes.some(({ centre }) => centre === id))
     .map(({ name }) => name);

@@ -9,21 +9,16 @@
  */
 import { nameText } from "../../base/words.ts";
 import type { CallModel, DiscoveryModel, Unfound } from "../../cluster/discovery/rules/model.ts";
-import type { HiddenDependency } from "../../cluster/model/dependencies.ts";
 import type { KubernetesObject } from "../../kube/api/objects.ts";
 import type { PodResolver, PodSpec } from "../../kube/api/pods.ts";
 import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.ts";
 import type { ObjectContext } from "../compile/objects.ts";
 import { assumeFact } from "./facts.ts";
-import type { Evidence } from "./hosts.ts";
 import { routingProxies } from "./ingress-controllers.ts";
-import { textIn } from "./manifests.ts";
 
 /** The ranges in which clusters have their Services: RFC 1918, shared, benchmarking, link-local and IPv6 unique local. */
 const PRIVATE_ADDRESS =
   /^(?:10\.|172\.(?:1[6-9]|2\d|3[01])\.|192\.168\.|100\.|198\.1[89]\.|127\.|169\.254\.|f[cd])/i;
-/** NodeLocal DNSCache and a cache in the pod listen on these. */
-const LOCAL_ADDRESS = /^(?:127\.|169\.254\.)/;
 
 export function withUnfoundServices(
   discovery: DiscoveryModel,
@@ -43,33 +38,8 @@ export function withUnfoundServices(
   return { ...discovery, calls };
 }
 
-/** The callers whose name servers are private, but are not known to answer for the cluster. */
-export function doubtfulResolvers({ model, objects, configuration }: Evidence): HiddenDependency[] {
-  const callers = unusualCallers(objects);
-  const { calls = [], dns } = model.discovery ?? {};
-  const addressOf = (service: KubernetesObject): string =>
-    textIn(configuration.manifestOf(service), "spec", "clusterIP");
-  const isClusterServer = (address: string): boolean => {
-    const services = objects.filter(({ kind }) => kind === "Service");
-    const server = services.find((one) => isNamed(one, dns?.server));
-    if (server === undefined || addressOf(server) === "" || LOCAL_ADDRESS.test(address)) return true;
-    return services.some((one) => addressOf(one) === address);
-  };
-  return calls.flatMap((call): HiddenDependency[] => {
-    const resolver = callers.get(call.from)?.resolver;
-    if (resolver === undefined || call.unfound !== undefined || !needsLookup(call, resolver, objects))
-      return [];
-    // A resolver asks its next server only if the first does not respond, and not if that denies the name.
-    const [first] = resolver.nameservers;
-    if (resolver.policy === "None" && (first === undefined || isClusterServer(first))) return [];
-    const server = resolver.policy === "None" ? first : "its node's resolver";
-    const text = `${nameText(call.from)} resolves the names of Services, although its dnsPolicy makes it ask ${server} first`;
-    return [{ name: "unfoundService", users: [call.from], needs: { kind: "absent" }, text }];
-  });
-}
-
 /** The pod specs that can hide a Service, by workload. An ingress controller gets the endpoints from the API instead. */
-function unusualCallers(objects: readonly KubernetesObject[]): Map<string, PodSpec> {
+export function unusualCallers(objects: readonly KubernetesObject[]): Map<string, PodSpec> {
   const unusual = objects
     .filter(isWorkload)
     .filter(({ template: { spec } }) => spec.resolver !== undefined || spec.withoutServiceLinks);
@@ -101,7 +71,7 @@ function whyUnfound(
 }
 
 /** A Service of type ExternalName, or in `spec.external`, stands for a host that has a name outside the cluster. */
-function needsLookup(
+export function needsLookup(
   call: CallModel,
   { aliases }: PodResolver,
   objects: readonly KubernetesObject[],
@@ -111,6 +81,6 @@ function needsLookup(
   return callee?.kind === "Service" && callee.type !== "ExternalName" && callee.externalStore === undefined;
 }
 
-function isNamed({ metadata }: KubernetesObject, name: DiscoveryModel["dns"]["server"]): boolean {
+export function isNamed({ metadata }: KubernetesObject, name: DiscoveryModel["dns"]["server"]): boolean {
   return metadata.namespace === name?.namespace && metadata.name === name.service;
 }

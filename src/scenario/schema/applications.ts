@@ -1,7 +1,6 @@
 /** The schemas of `spec.applications`, of the annotation `seatrial.dev/application` and of a profile file. */
 
 import { z } from "zod";
-import { RISK_EVENTS } from "../../cluster/model/store-risks.ts";
 import { APPLICATION_DEFAULTS } from "../defaults.ts";
 import { flag, oneOf, optional } from "../fields.ts";
 import { byteSize, distribution, duration, name, path, positiveNumber, wholeNumber } from "../scalars.ts";
@@ -40,6 +39,17 @@ const replication = z.strictObject({
     "Whether a replica that may lack acknowledged writes can be promoted automatically. It cannot with `majority`. Default: `true`, except with `sync` or `semiSync` in a profile that promotes only synchronous standbys.",
   ),
 });
+
+const RISK_EVENTS = [
+  "podLoss",
+  "restart",
+  "jointRestart",
+  "jointLoss",
+  "deletion",
+  "partition",
+  "nodeLoss",
+  "zoneLoss",
+] as const;
 
 const risk = z.strictObject({
   setting: z.string().min(1).describe("The setting, such as `fsync=off`."),

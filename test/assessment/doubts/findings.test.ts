@@ -6,21 +6,23 @@ import {
 } from "../../../src/assessment/doubts/findings.ts";
 import type { Reason } from "../../../src/assessment/judgement/reasons.ts";
 
-const reliance = (text: string, metrics = ["rto"]) => ({
+const reliance = (id: string, metrics = ["rto"]) => ({
   name: "storeSetting",
   of: "db",
-  text,
+  id,
+  // The sentence is the same for all, because only the id may join a reliance with a doubt.
+  text: "the setting does no harm",
   metrics,
   field: "",
 });
-const relied = (text: string, metrics?: string[]): Reason => ({
+const relied = (id: string, metrics?: string[]): Reason => ({
   kind: "simplification",
-  ...reliance(text, metrics),
+  ...reliance(id, metrics),
 });
 const HELD: SettledDoubt = {
   policy: "default",
   name: "storeSetting",
-  use: "x",
+  id: "x",
   metrics: ["rto"],
   failures: ["a"],
 };
@@ -32,6 +34,14 @@ describe("the doubts of a run, after the challenge", () => {
       withTriedDoubts(own, { settled: [HELD] }, policy, failure);
     expect(left("default", "a")).toEqual(own.slice(1));
     expect([left("default", "b"), left("other", "a")]).toEqual([own, own]);
+  });
+
+  it("keep the same id of another simplification, and lack every id of one that is settled as a whole", () => {
+    const other: Reason = { kind: "simplification", ...reliance("x"), name: "lostAddOn" };
+    const reasons = [relied("x"), relied("y"), other];
+    const { id: _id, ...whole } = HELD;
+    expect(withTriedDoubts(reasons, { settled: [HELD] }, "default", "a")).toEqual(reasons.slice(1));
+    expect(withTriedDoubts(reasons, { settled: [whole] }, "default", "a")).toEqual(reasons.slice(2));
   });
 
   it("keep one that is open under some failure, if they are those of all failures", () => {

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { witnessOf } from "../../../src/assessment/challenge/witness-scenario.ts";
-import { DOUBTS } from "../../../src/assessment/doubts/table.ts";
+import { DOUBT_NAMES, doubtNamed } from "../../../src/assessment/doubts/table.ts";
 import { present } from "../../../src/base/assert.ts";
 import type { SimplificationName } from "../../../src/base/simplification-names.ts";
 import { compileWith } from "../../../src/experiments/input/derived-scenario.ts";
@@ -10,8 +10,7 @@ import { portableScenario, withWholeObjects } from "../../../src/experiments/inp
 import type { Scenario } from "../../../src/scenario/schema/scenario.ts";
 import { app } from "../../outages/company.ts";
 import { configMap, object, pod } from "../../scenario/evidence/objects.ts";
-import { limitSamples } from "../challenge/few-samples.ts";
-import { HOST, openedOf, resultOf, spread, specOf as threeCentres, ZONE } from "../challenge/support.ts";
+import { dependenciesIn } from "../../simplifications/evidence.ts";
 import {
   backups,
   CASES,
@@ -25,7 +24,9 @@ import {
   specOf,
   WEB,
   web,
-} from "../simplifications/simplification-cases.ts";
+} from "../../simplifications/simplification-cases.ts";
+import { limitSamples } from "../challenge/few-samples.ts";
+import { HOST, openedOf, resultOf, spread, specOf as threeCentres, ZONE } from "../challenge/support.ts";
 
 const bound = (metric: string, of: string, limit: object) => ({
   objectives: [{ metric, of, over: "worst", ...limit }],
@@ -166,7 +167,7 @@ async function witnessStatus(spec: object, doubt: Parameters<typeof witnessOf>[0
   return (await resultOf(witness.scenario.spec, { challenge: false })).answer.verdict.status;
 }
 
-describe.each(Object.keys(DOUBTS) as SimplificationName[])("the doubt %s", (name) => {
+describe.each(DOUBT_NAMES)("the doubt %s", (name) => {
   const { setup, tight, loose } = present(DOUBTFUL[name], "every doubt has a case");
   limitSamples(2);
 
@@ -180,7 +181,7 @@ describe.each(Object.keys(DOUBTS) as SimplificationName[])("the doubt %s", (name
   it("is only an assumption, if its worse reading misses none", async () => {
     const { answer, about } = await judged(specOf({ ...setup, ...loose }));
     expect(about.filter((one) => one.endsWith(name))).toEqual([]);
-    const { assumed } = present(DOUBTS[name], "it is a doubt");
+    const { assumed } = doubtNamed(name);
     const stated = answer.assumptions.filter(({ text }) => text.startsWith(assumed));
     expect(stated.map(({ decidesResult }) => decidesResult ?? false)).toEqual([false]);
   });
@@ -239,7 +240,7 @@ describe("calls that the manifests suggest", () => {
   it("give a PASS if every callee survives", async () => {
     const { answer } = await judged(shop(inEachZone("rates")));
     expect(answer.verdict.status).toBe("pass");
-    const { assumed } = present(DOUBTS.unlistedCall, "it is a doubt");
+    const { assumed } = doubtNamed("unlistedCall");
     expect(answer.assumptions.find(({ text }) => text.startsWith(assumed))?.text).toMatchSnapshot();
   });
 
@@ -350,7 +351,7 @@ describe("calls that the manifests suggest", () => {
     const given = await openedOf(shop(SINGLE), false);
     const written = await openedOf(portableScenario(given.opened, undefined).scenario.spec, false);
     const doubtsIn = (opened: Parameters<typeof compileWith>[0]) =>
-      compileWith(opened, {}).compiled.model.hiddenDependencies?.length;
+      dependenciesIn(compileWith(opened, {}).compiled).length;
     expect([doubtsIn(written.opened), doubtsIn(withWholeObjects(written.opened, given.opened))]).toEqual([
       3, 3,
     ]);

@@ -11,7 +11,7 @@ async function withCall(settings: object, replicas = 2) {
   const calls = [{ from: "deployment/default/web", to: "default/db", ...settings }];
   const spec = specOf([...app("web", 2), ...app("db", replicas, GRPC)], { failures }, { calls });
   const { opened, version } = await openedOf(spec, false);
-  return { scenario: opened.parsed.scenario, model: version.compiled.model };
+  return { scenario: opened.parsed.scenario, compiled: version.compiled };
 }
 
 it("finds the doubt whose convenient reading a change states", async () => {

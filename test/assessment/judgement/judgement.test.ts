@@ -182,6 +182,7 @@ describe("the judgement", () => {
     const doubt: Reason = {
       kind: "simplification",
       name: "holdTimer",
+      id: "",
       of: WEB.of,
       metrics: ["rto"],
       worstSeconds: 180,

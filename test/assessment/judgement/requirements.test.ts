@@ -99,7 +99,9 @@ describe("a required recovery", () => {
   ])("with a simplification that flatters %s is %s", (metric, expected) => {
     expect(
       resultOf({
-        reasons: [{ kind: "simplification", name: "", of: WEB, metrics: [metric], text: "", field: "" }],
+        reasons: [
+          { kind: "simplification", name: "", id: "", of: WEB, metrics: [metric], text: "", field: "" },
+        ],
       }),
     ).toBe(expected);
   });
@@ -129,6 +131,7 @@ it("a plan names the simplification on which its trials relied, once", () => {
   const doubt = {
     kind: "simplification",
     name: "n",
+    id: "",
     of: WEB,
     metrics: ["rto"],
     text: "disks move",

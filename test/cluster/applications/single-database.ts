@@ -106,7 +106,7 @@ export function runDatabase(database: Database, { objectives = [NO_LOSS], ...spe
   const policies = [run.policy];
   const { rows } = summarise(policies, [run]);
   const verdicts = evaluateObjectives(bounds, policies, rows, objectiveContext(model, [run]));
-  const { result, reasons } = judgeRuns({ ...trialFactsOf(model), runs: [run], verdicts }, run.policy, {
+  const { result, reasons } = judgeRuns({ ...trialFactsOf(compiled), runs: [run], verdicts }, run.policy, {
     objectives: bounds,
   });
   const find = (name: string, of: string) => run.metrics.find((one) => one.metric === name && one.of === of);

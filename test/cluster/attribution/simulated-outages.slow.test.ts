@@ -164,7 +164,10 @@ describe("a bystander", () => {
       const { model, result, rowOf } = run([drain], { workload: { rollouts }, horizon: "10m" });
       expect(result.outages).toMatchObject([{ attribution: "anyway", ongoing: true }]);
       expect(rowOf("drain")).toMatchObject({ rtoUs: null, censored: false, lostRequests: 0 });
-      const table = recoveryTable({ ...trialFactsOf(model), runs: [result], verdicts: [] }, result.policy);
+      const table = recoveryTable(
+        { ...trialFactsOf({ model }), runs: [result], verdicts: [] },
+        result.policy,
+      );
       expect(table?.failures).toMatchObject([{ wasDown: true, result: "warn" }]);
     },
   );

@@ -86,7 +86,7 @@ it("does not take the return to a slight overload for a recovery", () => {
 
 it("needs no longer run to know that an overload lasts while pods fit on no node", () => {
   const text = busyScenario({}, { failures: [LOSS] });
-  const time = recoveryTimeOf(runOf(text), "service/default/web", trialFactsOf(compiledOf(text).model));
+  const time = recoveryTimeOf(runOf(text), "service/default/web", trialFactsOf(compiledOf(text)));
   expect(time.course).toBe("untilRepair");
 });
 

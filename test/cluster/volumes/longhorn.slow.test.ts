@@ -1,15 +1,15 @@
 /** Workloads on Longhorn, with one node in each of the zones a, b and c. Failures begin at 5m. */
 
 import { describe, expect, it } from "vitest";
-import { SIMPLIFICATIONS } from "../../../src/assessment/simplifications/table.ts";
 import { present } from "../../../src/base/assert.ts";
 import { SECOND } from "../../../src/base/units/time.ts";
 import { simulate } from "../../../src/cluster/simulate.ts";
 import { generatedDocument } from "../../../src/kube/read/yaml-document.ts";
 import { longhornSettingsIn } from "../../../src/products/longhorn/settings.ts";
 import { reducedManifests } from "../../../src/scenario/init/piped.ts";
+import { SIMPLIFICATIONS } from "../../../src/simplifications/lists/definitions.ts";
 import { assessed } from "../../check/harness.ts";
-import { NO_SIMPLIFICATIONS } from "../../hand-made.ts";
+import { NO_EVIDENCE } from "../../hand-made.ts";
 import { app } from "../../outages/company.ts";
 import { cityLost, cut, lost, TOPOLOGY } from "../applications/disasters.ts";
 import { run, scenarioText } from "../applications/harness.ts";
@@ -258,7 +258,7 @@ describe("the replicas of Longhorn", () => {
     const spec = { ...BASE, failures: isolation(more), longhorn: { nodeDownPodDeletionPolicy: BOTH } };
     const { model, policies } = compiledOf(scenarioText(objects("3"), spec));
     const uses = policies.flatMap((one) =>
-      SIMPLIFICATIONS.survivingVolume.find(simulate(model, one, 0), NO_SIMPLIFICATIONS, undefined),
+      SIMPLIFICATIONS.survivingVolume.reliedOn(simulate(model, one, 0), NO_EVIDENCE),
     );
     expect(uses.map(({ of }) => of)).toEqual(doubted);
   });

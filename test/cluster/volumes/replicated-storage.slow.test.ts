@@ -2,12 +2,12 @@
 
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { SIMPLIFICATIONS } from "../../../src/assessment/simplifications/table.ts";
 import { describeCluster } from "../../../src/check/cluster.ts";
 import { simulate } from "../../../src/cluster/simulate.ts";
 import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import { SIMPLIFICATIONS } from "../../../src/simplifications/lists/definitions.ts";
 import { inputOf } from "../../check/harness.ts";
-import { NO_SIMPLIFICATIONS } from "../../hand-made.ts";
+import { NO_EVIDENCE } from "../../hand-made.ts";
 import { cityLost, cut, lost, TOPOLOGY } from "../applications/disasters.ts";
 import { DB, run, runUnpaired, scenarioText, service, workload } from "../applications/harness.ts";
 import { clusterOf, compiledOf } from "../scenarios.ts";
@@ -246,7 +246,7 @@ describe("the parameters of a StorageClass", () => {
     const spec = { topology, failures: [{ kind: "power", scope: { node: "a-w-0" }, at: "5m" }] };
     const { model, policies } = compiledOf(scenarioText(objectsOf(portworx(repl, "a,b"), ["c"]), spec));
     const uses = policies.flatMap((one) =>
-      SIMPLIFICATIONS.survivingVolume.find(simulate(model, one, 0), NO_SIMPLIFICATIONS, undefined),
+      SIMPLIFICATIONS.survivingVolume.reliedOn(simulate(model, one, 0), NO_EVIDENCE),
     );
     expect(uses.map(({ of }) => of)).toEqual(doubted);
   });
@@ -385,7 +385,7 @@ describe("the verdict on replicated storage", () => {
     };
     const { model, policies } = compiledOf(scenarioText(objectsOf(portworx("2", zones), ["c"]), spec));
     const uses = policies.flatMap((one) =>
-      SIMPLIFICATIONS.survivingVolume.find(simulate(model, one, 0), NO_SIMPLIFICATIONS, undefined),
+      SIMPLIFICATIONS.survivingVolume.reliedOn(simulate(model, one, 0), NO_EVIDENCE),
     );
     expect(uses.map(({ of }) => of)).toContain(OF);
   });

@@ -6,6 +6,7 @@ import { MISSING_SETTINGS } from "../../../src/experiments/input/incomplete-copi
 import { compileAndValidate, openScenario } from "../../../src/experiments/input/open-scenario.ts";
 import { scenarioText, withWholeObjects } from "../../../src/experiments/input/scenario-file.ts";
 import { deployment, Project, scenario, service } from "../../remedies/patch/project.ts";
+import { dependenciesIn } from "../../simplifications/evidence.ts";
 
 const FILE_SERVER = "      volumes: [{name: files, nfs: {server: files.default.svc, path: /}}]\n";
 const VARIABLE = "env: [{name: FILES_URL, value: 'http://files'}, {name: LOG, value: info}]\n";
@@ -38,7 +39,7 @@ it("a plan challenges the whole objects in place of such a copy", async () => {
   const { original, copy } = await withCopy(deployment("web") + FILE_SERVER);
   const { compiled } = await compileAndValidate(withWholeObjects(copy, original));
   expect(compiled.unmodelled ?? []).toEqual([]);
-  expect(compiled.model.hiddenDependencies).toMatchObject([{ name: "lostAddOn" }]);
+  expect(dependenciesIn(compiled)).toMatchObject([{ name: "lostAddOn" }]);
 });
 
 it("a copy that is simulated like its original can pass, although it lacks variables", async () => {

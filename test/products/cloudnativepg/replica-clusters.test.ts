@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.ts";
 import { company } from "../../outages/company.ts";
+import { warnedIn } from "../../simplifications/evidence.ts";
 import { barman, cluster, streams } from "./manifests.ts";
 
 const DB = "statefulset/default/db";
@@ -18,7 +19,11 @@ const withTimeout = (timeout: string) =>
   cluster({ ...barman(), postgresql: { parameters: { archive_timeout: timeout } } });
 
 function compiled(first: object, second: object, item: object = {}) {
-  const { model, unmodelled = [] } = company(1, [], {
+  const {
+    model,
+    evidence,
+    unmodelled = [],
+  } = company(1, [], {
     controlPlane: { managed: true },
     workload: {},
     clusters: [
@@ -28,7 +33,7 @@ function compiled(first: object, second: object, item: object = {}) {
     data: [{ of: DB, writes: "20/s", ...item }],
   });
   const { primary, lagUs = 0 } = model.applications?.[0]?.acrossClusters ?? {};
-  const doubts = model.inputDoubts?.map(({ warning }) => warning) ?? [];
+  const doubts = warnedIn({ evidence }).map(({ warning }) => warning);
   return { primary, lag: lagUs / SECOND, warnings: [...unmodelled.map(({ message }) => message), ...doubts] };
 }
 

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { dependenciesIn } from "../../simplifications/evidence.ts";
 import { deployment, Project, scenario, service, set, WEB } from "./project.ts";
 
 it("fixed.yaml keeps the calls that variables suggest, without the text of the variables", async () => {
@@ -9,8 +10,8 @@ it("fixed.yaml keeps the calls that variables suggest, without the text of the v
   });
   await project.fix(() => [set(WEB, ["spec", "replicas"], 3)]);
   const { compiled } = await (await project.open("results/x/fixed.yaml")).compile();
-  expect(compiled.model.hiddenDependencies).toMatchObject([
-    { name: "unlistedCall", users: ["deployment/default/web"], call: { to: "default/db" } },
+  expect(dependenciesIn(compiled)).toMatchObject([
+    { name: "unlistedCall", users: ["deployment/default/web"], reading: { call: { to: "default/db" } } },
   ]);
   expect(project.read("results/x/fixed.yaml")).not.toContain("s3cret");
 });

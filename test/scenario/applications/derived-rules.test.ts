@@ -3,6 +3,7 @@ import { BadInput } from "../../../src/experiments/input/bad-input.ts";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
 import { loadScenario } from "../../../src/scenario/compile/compile.ts";
 import { generateScenario } from "../../../src/scenario/init/generate.ts";
+import { harmfulSettingsIn } from "../../simplifications/evidence.ts";
 
 const statefulSet = (annotations: string, container: string): string => `apiVersion: apps/v1
 kind: StatefulSet
@@ -59,9 +60,9 @@ describe("A scenario with a reduced copy of the manifests", () => {
       ];
       const { compiled, problems } = loadScenario("scenario.yaml", withTexts(NO_FILES, "", files));
       if (compiled === undefined) return problems.list();
-      const { applications: stores = [], storeRisks = [] } = compiled.model;
+      const { applications: stores = [] } = compiled.model;
       // A rule states the effect of a setting. Only the advice reads its name.
-      return [...stores.map(({ noFailoverSetting: _, ...store }) => store), ...storeRisks];
+      return [...stores.map(({ noFailoverSetting: _, ...store }) => store), ...harmfulSettingsIn(compiled)];
     };
     const withoutRules = scenario.replace(/^ {4}rules:.*\n(?: {6}.*\n)*/m, "");
     const original = applications(withoutRules, text);

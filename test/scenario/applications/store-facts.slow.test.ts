@@ -7,6 +7,7 @@ import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
 import { loadScenario } from "../../../src/scenario/compile/compile.ts";
 import { generateScenario } from "../../../src/scenario/init/generate.ts";
 import { company } from "../../outages/company.ts";
+import { harmfulSettingsIn } from "../../simplifications/evidence.ts";
 import { accepting, client, DB, lose, measured, STORE_FACTS, store } from "./stores.ts";
 
 describe.each(Object.entries(STORE_FACTS))(
@@ -91,8 +92,8 @@ describe("The worse reading of a doubt", () => {
             rules: [{ of: DB, profile, ...(profile.startsWith("re") && { primaryIn: ["a"] }) }, ...more],
           },
         });
-      const doubtIn = ({ model }: ScenarioModel) =>
-        model.storeRisks?.find((one) => one.worse && one.setting.includes(name));
+      const doubtIn = (version: ScenarioModel) =>
+        harmfulSettingsIn(version).find((one) => one.worse && one.setting.includes(name));
       const first = compiled();
       const { of, worse, harms } = present(doubtIn(first), "it is a doubt");
       const second = compiled({ of, ...worse });
@@ -131,14 +132,14 @@ describe("The worse reading of a doubt", () => {
   ])("changes the rule of %s", (profile, objects, own, change) => {
     const rule = { of: `${DB}*`, profile, ...own };
     const compiled = (...more: object[]) => company(2, objects, { applications: { rules: [rule, ...more] } });
-    const { of, worse } = present(compiled().model.storeRisks?.[0], "it is a doubt");
+    const { of, worse } = present(harmfulSettingsIn(compiled())[0], "it is a doubt");
     expect(compiled().model.applications?.[0]).not.toMatchObject(change);
     expect(compiled({ of, ...worse }).model.applications?.[0]).toMatchObject(change);
   });
 
   it("leaves the warning about the data of a shard without a replica", () => {
-    const { storeRisks = [] } = company(1, store("elasticsearch:8", ["number_of_replicas: 0"])).model;
-    expect(storeRisks.map(({ harms, worse }) => [harms, worse])).toEqual([
+    const settings = harmfulSettingsIn(company(1, store("elasticsearch:8", ["number_of_replicas: 0"])));
+    expect(settings.map(({ harms, worse }) => [harms, worse])).toEqual([
       ["requests", { tolerates: 0 }],
       ["data", undefined],
     ]);

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { company } from "../../outages/company.ts";
+import { harmfulSettingsIn } from "../../simplifications/evidence.ts";
 import { accepting, client, DB, kafka, lose, measured, onCeph, store } from "./stores.ts";
 
 describe("A store that a profile recognises", () => {
@@ -45,7 +46,7 @@ describe("Writes that wait for no replica", () => {
   });
 
   it("keep a warning for a leader that is cut off", () => {
-    expect(company(2, objects).model.storeRisks).toMatchObject([{ after: "partition", harms: "data" }]);
+    expect(harmfulSettingsIn(company(2, objects))).toMatchObject([{ after: "partition", harms: "data" }]);
   });
 
   it("are not simulated if the scenario lists the store's risks", () => {

@@ -5,6 +5,7 @@ import { simulate } from "../../../src/cluster/simulate.ts";
 import { adviceFor } from "../../../src/remedies/list/list.ts";
 import { withStoreName } from "../../../src/scenario/compile/checks.ts";
 import { app, company } from "../../outages/company.ts";
+import { harmfulSettingsIn } from "../../simplifications/evidence.ts";
 
 const DB = "statefulset/default/db";
 const resource = (apiVersion: string, kind: string, name: string, fields: object) => ({
@@ -32,8 +33,10 @@ const store = (profile: string, text: string, others: object[] = [], rule = {}, 
   company(2, [...configured("db", "StatefulSet", replicas, text), ...others], {
     applications: { rules: [{ of: DB, profile, ...rule }] },
   });
-const risksOf = ({ model }: ReturnType<typeof company>) =>
-  (model.storeRisks ?? []).map(({ setting }) => setting).join();
+const risksOf = (compiled: ReturnType<typeof company>) =>
+  harmfulSettingsIn(compiled)
+    .map(({ setting }) => setting)
+    .join();
 const ruleOf = ({ model }: ReturnType<typeof company>) => model.applications?.[0];
 
 /** `<harmful|harmless>` marks the two values of a setting. */
@@ -159,8 +162,8 @@ describe("A setting that is not simulated", () => {
   });
 
   it("endangers MongoDB's unjournaled writes when three of five members restart", () => {
-    const { model } = store("mongodb", "writeConcernMajorityJournalDefault: false", [], {}, 5);
-    expect(model.storeRisks).toMatchObject([{ after: "jointRestart", tolerates: 2 }]);
+    const compiled = store("mongodb", "writeConcernMajorityJournalDefault: false", [], {}, 5);
+    expect(harmfulSettingsIn(compiled)).toMatchObject([{ after: "jointRestart", tolerates: 2 }]);
   });
 
   it("is unknown in the stub of a reduced copy", () => {
@@ -185,7 +188,7 @@ describe("A setting that is not simulated", () => {
       client("mongodb://u:hunter2@db-0.db/?w=hunter2&directConnection=true"),
     );
     expect(risksOf(compiled)).toContain("directConnection");
-    expect(JSON.stringify([compiled.model.storeRisks, compiled.assumptions])).not.toContain("hunter2");
+    expect(JSON.stringify([compiled.evidence, compiled.assumptions])).not.toContain("hunter2");
   });
 });
 
@@ -332,10 +335,10 @@ describe("Data that ends with its pod", () => {
     ],
   ])("with the volumes %j is lost after %j", (volumes, events) => {
     const pod = { volumes, containers: [{ name: "db", image: "redis:7" }] };
-    const { model } = company(1, app("db", 1, { kind: "StatefulSet", pod }), {
+    const compiled = company(1, app("db", 1, { kind: "StatefulSet", pod }), {
       applications: { rules: [{ of: DB, serves: "primary", election: "none" }] },
     });
-    expect(model.storeRisks?.map(({ after }) => after)).toEqual(events);
+    expect(harmfulSettingsIn(compiled).map(({ after }) => after)).toEqual(events);
   });
 });
 
@@ -394,8 +397,8 @@ describe("Replicated storage", () => {
     [{ replicated: { size: 2 }, parameters: { min_size: "2" } }, 1, "nodeLoss"],
   ])("in the Ceph pool %j on %i nodes per zone is at risk after %s", (spec, nodes, event) => {
     const pool = resource("ceph.rook.io/v1", "CephBlockPool", "pool", { spec });
-    const { model } = company(nodes, [pool, ...objects("rook-ceph.rbd.csi.ceph.com", { pool: "pool" })]);
-    expect(model.storeRisks?.[0]?.after).toBe(event);
+    const compiled = company(nodes, [pool, ...objects("rook-ceph.rbd.csi.ceph.com", { pool: "pool" })]);
+    expect(harmfulSettingsIn(compiled)[0]?.after).toBe(event);
   });
 
   it.each([{ count: 2 }, { allowMultiplePerNode: true }])("is at risk with the Ceph monitors %j", (weak) => {

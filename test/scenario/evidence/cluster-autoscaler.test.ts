@@ -5,14 +5,15 @@ import { MINUTE } from "../../../src/base/units/time.ts";
 import { reducedManifest } from "../../../src/kube/read/reduce/reduce.ts";
 import { KNOWN_PRODUCTS } from "../../../src/products/known-products.ts";
 import { app, company } from "../../outages/company.ts";
+import { dependenciesIn } from "../../simplifications/evidence.ts";
 
 const IMAGE = "registry.k8s.io/autoscaling/cluster-autoscaler:v1.36.0";
 const autoscaler = (command: string[], name = "autoscaler") =>
   app(name, 1, { pod: { containers: [{ name: "main", image: IMAGE, command }] } });
 const compiled = (objects: readonly object[], nodes = {}) =>
-  company(1, objects, { autoscaling: { nodes: { groups: [{ name: "w", max: 9 }], ...nodes } } }).model;
+  company(1, objects, { autoscaling: { nodes: { groups: [{ name: "w", max: 9 }], ...nodes } } });
 const settingsOf = (flags: string[], nodes = {}) =>
-  compiled(autoscaler(flags), nodes).autoscaling?.nodes?.autoscaler;
+  compiled(autoscaler(flags), nodes).model.autoscaling?.nodes?.autoscaler;
 
 describe("the flags of the Cluster Autoscaler", () => {
   it.each<[string, object]>([
@@ -59,7 +60,7 @@ describe("the flags of the Cluster Autoscaler", () => {
     ["--nodes=1:4:asg-a --node-group-auto-discovery=asg:tag=x", 0],
     ["--v=4 --skip-nodes-with-local-storage=false --expander=least-waste", 0],
   ])("%s leaves %i doubts", (flags, count) => {
-    expect(compiled(autoscaler([flags])).hiddenDependencies ?? []).toHaveLength(count);
+    expect(dependenciesIn(compiled(autoscaler([flags])))).toHaveLength(count);
   });
 
   it.each<[string, string, number]>([
@@ -71,14 +72,14 @@ describe("the flags of the Cluster Autoscaler", () => {
     ["--v=4", "--scale-down-unneeded-time=1m", 0],
   ])("%s and, in a second autoscaler, %s leave %i doubts", (first, second, count) => {
     const objects = [...autoscaler([first]), ...autoscaler([second], "second")];
-    expect(compiled(objects).hiddenDependencies ?? []).toHaveLength(count);
+    expect(dependenciesIn(compiled(objects))).toHaveLength(count);
   });
 
   it("are kept in a reduced copy, unlike the other arguments", () => {
     const copy = autoscaler(["--max-nodes-total=4", "--token=secret"]).map((one) =>
       reducedManifest({ ...one }, KNOWN_PRODUCTS),
     );
-    expect(compiled(copy).autoscaling?.nodes?.autoscaler).toEqual(settingsOf(["--max-nodes-total=4"]));
+    expect(compiled(copy).model.autoscaling?.nodes?.autoscaler).toEqual(settingsOf(["--max-nodes-total=4"]));
     expect(JSON.stringify(copy)).not.toContain("secret");
   });
 });

@@ -8,6 +8,7 @@ import { withNamedServices } from "../../../src/scenario/evidence/named-services
 import { waitsToCopy } from "../../../src/scenario/init/copied-waits.ts";
 import { reducedManifests } from "../../../src/scenario/init/piped.ts";
 import { app, company } from "../../outages/company.ts";
+import { dependenciesIn } from "../../simplifications/evidence.ts";
 import {
   configMap,
   exposed,
@@ -25,7 +26,7 @@ import {
 const web = (fields = {}) => app("web", 1, { pod: fields });
 const addOn = (image: string, env = {}) => app("add-on", 1, { pod: pod(image, env) });
 const found = (objects: object[], spec = {}, workload = {}) =>
-  company(1, objects, spec, workload).model.hiddenDependencies ?? [];
+  dependenciesIn(company(1, objects, spec, workload));
 const CLAIM = { storageClassName: "files", accessModes: ["ReadWriteMany"] };
 const withClaim = (provisioner: string, parameters = {}) => [
   ...web({ volumes: [{ name: "v", persistentVolumeClaim: { claimName: "v" } }] }),
@@ -291,7 +292,7 @@ describe("a gateway that calls back", () => {
   const callToBank = (entry: string) => {
     const traffic = [{ service: `default/${entry}`, from: { city: "10/s" } }];
     const dependencies = found(objects, {}, { defaultTraffic: undefined, traffic });
-    return dependencies.find(({ call }) => call?.to === "default/bank")?.call;
+    return dependencies.find(({ reading }) => reading?.call.to === "default/bank")?.reading?.call;
   };
 
   it("passes every request on, unless its callback leads to a second upstream", () => {

@@ -5,6 +5,7 @@ import { managedEndpointOf } from "../../../src/kube/read/managed-endpoints.ts";
 import { reducedManifest } from "../../../src/kube/read/reduce/reduce.ts";
 import { KNOWN_PRODUCTS } from "../../../src/products/known-products.ts";
 import { app, company } from "../../outages/company.ts";
+import { warnedIn } from "../../simplifications/evidence.ts";
 import { object } from "./objects.ts";
 
 const rds = (labels: string) => `${labels}.eu-west-1.rds.amazonaws.com`;
@@ -26,8 +27,8 @@ function compiled(objects: readonly object[], entry: object = AURORA, spec: obje
   );
 }
 
-const readingOf = ({ model }: ReturnType<typeof compiled>) =>
-  model.external?.[0]?.staysOnInstance ? "stays" : (model.inputDoubts?.[0]?.warning ?? "follows");
+const readingOf = ({ model, evidence }: ReturnType<typeof compiled>) =>
+  model.external?.[0]?.staysOnInstance ? "stays" : (warnedIn({ evidence })[0]?.warning ?? "follows");
 
 describe("the endpoint of an external service", () => {
   it.each([

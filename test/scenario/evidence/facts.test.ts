@@ -1,4 +1,5 @@
 /** What the manifests show about the path of a request is simulated, unless the scenario says something else. */
+
 import { describe, expect, it } from "vitest";
 import { present } from "../../../src/base/assert.ts";
 import { unconditional } from "../../../src/base/assumption.ts";
@@ -6,6 +7,7 @@ import type { ScenarioModel } from "../../../src/cluster/model/model.ts";
 import { simulate } from "../../../src/cluster/simulate.ts";
 import { diagnose } from "../../../src/outages/diagnosis/diagnose.ts";
 import { app, company } from "../../outages/company.ts";
+import { dependenciesIn } from "../../simplifications/evidence.ts";
 import { configMap, ingress, pod } from "./objects.ts";
 
 const NGINX = "registry.k8s.io/ingress-nginx/controller:v1.12.1";
@@ -86,11 +88,8 @@ describe("an ingress controller", () => {
     expect(chainOf(compiled)).toBeUndefined();
   });
 
-  const neededIn = ({ model }: ScenarioModel) =>
-    (model.hiddenDependencies ?? []).map(({ users, needs }) => [
-      users,
-      "workloads" in needs && needs.workloads,
-    ]);
+  const neededIn = (compiled: ScenarioModel) =>
+    dependenciesIn(compiled).map(({ users, needs }) => [users, "workloads" in needs && needs.workloads]);
   const TWO_CLASSES = [
     ...ROUTED,
     ...app("admin", 3),
@@ -139,7 +138,7 @@ describe("an ingress controller", () => {
     const otherPort = { ...service, spec: { ...service.spec, ports: [{ port: 81 }] } };
     const compiled = company(1, [workload, otherPort, ...ROUTED], {}, users("web"));
     expect(chainOf(compiled)).toBeUndefined();
-    expect(compiled.model.hiddenDependencies).toMatchObject([{ name: "lostAddOn" }]);
+    expect(dependenciesIn(compiled)).toMatchObject([{ name: "lostAddOn" }]);
   });
 });
 

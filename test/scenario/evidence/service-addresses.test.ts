@@ -1,9 +1,11 @@
 /** The addresses that MetalLB and kube-vip announce become entry points, also in a reduced copy of the manifests. */
+
 import { describe, expect, it } from "vitest";
 import { SECOND, YEAR } from "../../../src/base/units/time.ts";
 import { generatedDocument } from "../../../src/kube/read/yaml-document.ts";
 import { reducedManifests } from "../../../src/scenario/init/piped.ts";
 import { app, company } from "../../outages/company.ts";
+import { dependenciesIn } from "../../simplifications/evidence.ts";
 import { daemonSet, exposed, ingress, inZones, kubeVip, metalLb, object, pod } from "./objects.ts";
 
 const TRAFFIC = { defaultTraffic: undefined, traffic: [{ service: "default/web", from: { b: "1/s" } }] };
@@ -15,16 +17,16 @@ const reduced = (objects: object[]) => reducedManifests(objects.map((data) => ge
 
 function addresses(objects: object[], spec = {}) {
   const [written, copy] = [objects, reduced(objects)].map((manifests) => {
-    const { model, unmodelled = [] } = company(1, manifests, spec, TRAFFIC);
+    const { model, evidence, unmodelled = [] } = company(1, manifests, spec, TRAFFIC);
     const { entryPoints = [] } = model.network;
     return {
       entryPoints,
       chain: entryPoints.map(({ kind, hosts }) =>
         [kind, ...hosts.flatMap(({ centre }) => "abc"[centre] ?? [])].join(" "),
       ),
-      doubts:
-        model.hiddenDependencies?.filter(({ name }) => name === "serviceAddress").map(({ needs }) => needs) ??
-        [],
+      doubts: dependenciesIn({ evidence })
+        .filter(({ name }) => name === "serviceAddress")
+        .map(({ needs }) => needs),
       warningCount: unmodelled.length,
     };
   });
@@ -119,8 +121,8 @@ describe("MetalLB", () => {
   it("also doubts one of several addresses behind a DNS name, which can lead past it", () => {
     const api = exposed(app("api", 1), { "metallb.io/address-pool": "narrow" });
     const network = { entryPoints: [{ name: "name", kind: "dns" }] };
-    const { model } = company(1, [...web(), ...api, ...MANUAL], { network });
-    expect(model.hiddenDependencies).toContainEqual(
+    const compiled = company(1, [...web(), ...api, ...MANUAL], { network });
+    expect(dependenciesIn(compiled)).toContainEqual(
       expect.objectContaining({
         users: ["deployment/default/api"],
         needs: { kind: "someNode", names: ["a-w-0"] },

@@ -1,8 +1,10 @@
 /** A pod spec can keep a caller from finding its callee. */
+
 import { describe, expect, it } from "vitest";
 import { present } from "../../../src/base/assert.ts";
 import { simulate } from "../../../src/cluster/simulate.ts";
 import { app, company } from "../../outages/company.ts";
+import { dependenciesIn } from "../../simplifications/evidence.ts";
 
 const own = (...nameservers: string[]) => ({ dnsPolicy: "None", dnsConfig: { nameservers } });
 const HOST = { hostNetwork: true };
@@ -50,7 +52,7 @@ describe("a caller's pod spec", () => {
     [own("10.96.0.10"), 0],
     [own("169.254.20.10"), 0],
   ])("%j leaves %i doubts", (pod, count) => {
-    expect(compiled(pod).model.hiddenDependencies ?? []).toHaveLength(count);
+    expect(dependenciesIn(compiled(pod))).toHaveLength(count);
   });
 
   it("is blamed for the requests that fail", () => {

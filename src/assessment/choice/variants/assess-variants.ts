@@ -55,8 +55,8 @@ async function challengeVariant(
   const challenge = await challengeAlone(subject, "full", options);
   if (challenge === undefined) return undefined;
 
-  const { model, replications } = subject.compiled;
-  const facts = trialFactsOf(model);
+  const { replications } = subject.compiled;
+  const facts = trialFactsOf(subject.compiled);
   const chosenRuns = numberedRuns(challenge.chosenRuns, facts.separateFailures ?? [], replications).map(
     (run) => ({
       policy: candidate.policy,

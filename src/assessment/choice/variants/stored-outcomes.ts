@@ -12,7 +12,7 @@ import { migratedOutcome } from "../../../migration/study-shard.ts";
 import type { TrialFacts } from "../../../outages/trial-facts.ts";
 import type { PolicyOutcome } from "../../judgement/judge.ts";
 import { outcomesOf } from "../../judgement/outcomes.ts";
-import { WITH_REASONS } from "../../released-reasons.ts";
+import { WITH_STORED_REASONS } from "../../released-reasons.ts";
 
 /** What is needed of a run to judge its variant. */
 export type JudgedStudyRun = MeasuredRun & Pick<StudyRun, "outcomeJson">;
@@ -24,7 +24,7 @@ export function outcomeJsonOf({ series: _, ...run }: RunSummary | CompactRun, fa
     byFailure ? { metric, of, byFailure } : [],
   );
   return JSON.stringify(
-    withFormerNames(outcomes, WITH_REASONS).map(({ verdicts: _none, ...outcome }) => ({
+    withFormerNames(outcomes, WITH_STORED_REASONS).map(({ verdicts: _none, ...outcome }) => ({
       ...outcome,
       ...(rtos.length > 0 && { rtos }),
     })),
@@ -45,7 +45,10 @@ export function withStoredRtos(run: JudgedStudyRun): JudgedStudyRun {
 /** Returns undefined if the outcomes are unknown, as in a study that requires nothing. */
 export function storedOutcomes({ outcomeJson }: Pick<StudyRun, "outcomeJson">): PolicyOutcome[] | undefined {
   if (outcomeJson === undefined) return undefined;
-  const stored: Omit<PolicyOutcome, "verdicts">[] = withCurrentNames(JSON.parse(outcomeJson), WITH_REASONS);
+  const stored: Omit<PolicyOutcome, "verdicts">[] = withCurrentNames(
+    JSON.parse(outcomeJson),
+    WITH_STORED_REASONS,
+  );
   return stored.map((outcome) => ({ ...migratedOutcome(outcome), verdicts: [] }));
 }
 

@@ -84,9 +84,10 @@ export function variantRequirements(
   if (!isJudged(plan)) return {};
   const requirements = study.variants.map((_, variant) => {
     if (only?.includes(variant) === false) return {};
-    const { model, assumptions = [] } = compiledVariant(variant);
+    const compiled = compiledVariant(variant);
+    const { assumptions = [] } = compiled;
     const areAssumed = plan.objectives === undefined && areObjectivesAssumed({ assumptions });
-    const { objectives: _none, ...required } = requirementsOf([], trialFactsOf(model), areAssumed);
+    const { objectives: _none, ...required } = requirementsOf([], trialFactsOf(compiled), areAssumed);
     return required;
   });
   return { requirements };

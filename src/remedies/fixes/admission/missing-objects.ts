@@ -1,7 +1,9 @@
 /** Adds the ConfigMaps, Secrets and ServiceAccounts that only the main cluster has. Their contents are for people to provide. */
+
 import { isDeepEqual } from "../../../base/units/plain-data.ts";
 import { listText } from "../../../base/words.ts";
 import { compile } from "../../../scenario/compile/compile.ts";
+import { evidenceOf } from "../../../simplifications/lists/evidence.ts";
 import { itemsAt } from "../../workloads/remedy.ts";
 import { defineFixes, type Proposal, RANK, type Situation } from "../fix.ts";
 
@@ -15,7 +17,7 @@ export const FIXES = defineFixes({
 function missingObjects({ files, subject }: Situation): ReturnType<Proposal> {
   // The simulated model is that of the doubt's witness, which has settled it.
   const { parsed, from } = files.edited();
-  const doubt = compile(parsed, from).compiled?.model.inputDoubts?.find(
+  const doubt = evidenceOf("missingObject", compile(parsed, from).compiled?.evidence).find(
     ({ missing, subjects }) => missing && subjects.includes(subject),
   );
   const { clusters = [] } = files.opened.parsed.scenario.spec;

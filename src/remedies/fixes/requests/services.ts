@@ -10,7 +10,7 @@ import { HINT_ANNOTATIONS } from "../../../kube/read/kinds/cluster.ts";
 import { targetContainer } from "../../../kube/rules/target-ports.ts";
 import { isWorkload, subjectOf } from "../../../kube/rules/workload-kinds.ts";
 import { imageName } from "../../../scenario/applications/data-stores.ts";
-import { strayBackends } from "../../../scenario/evidence/stray-endpoints.ts";
+import { strayBackends } from "../../../simplifications/stray-endpoints.ts";
 import { manifestKey, type WrittenObject } from "../../manifests/edits.ts";
 import { questionFor } from "../../safety.ts";
 import { candidatesOf } from "../../workloads/candidates.ts";

@@ -2,10 +2,12 @@
  * Simulates a store without the setting that harms it. That is work by hand, because a new value is rarely enough: queues must
  * be declared again, and a seal must be migrated.
  */
+
 import { listText, nameText } from "../../../base/words.ts";
 import type { ApplicationModel } from "../../../cluster/applications/rules/model.ts";
-import type { Model } from "../../../cluster/model/model.ts";
+import type { ScenarioModel } from "../../../cluster/model/model.ts";
 import { compile } from "../../../scenario/compile/compile.ts";
+import { evidenceOf } from "../../../simplifications/lists/evidence.ts";
 import type { EditedFiles } from "../files.ts";
 import { type Change, defineFixes, eachOf, RANK, type Situation } from "../fix.ts";
 import { ruleOf, storeIn } from "../store.ts";
@@ -17,8 +19,11 @@ export const FIXES = defineFixes({
 });
 
 function harmfulSetting({ files, subject, root }: Situation): Change | undefined {
-  const { applications = [], storeRisks = [] } = modelOf(files) ?? {};
-  const risks = root ? [] : storeRisks.filter(({ of, client }) => subject === of || subject === client);
+  const { model, evidence } = compiledOf(files) ?? {};
+  const { applications = [] } = model ?? {};
+  const risks = root
+    ? []
+    : evidenceOf("storeSetting", evidence).filter(({ of, client }) => subject === of || subject === client);
   const doubted = risks.filter(({ worse }) => worse !== undefined);
   const candidates = doubted.length > 0 ? doubted : risks;
   const owner = candidates[0]?.of ?? subject;
@@ -32,14 +37,16 @@ function harmfulSetting({ files, subject, root }: Situation): Change | undefined
 
 /** For a setting that no patch can reach, as in a Secret. */
 function asyncSetting({ files, subject, root }: Situation): Change | undefined {
-  const application = root ? undefined : modelOf(files)?.applications?.find(({ name }) => name === subject);
+  const application = root
+    ? undefined
+    : compiledOf(files)?.model?.applications?.find(({ name }) => name === subject);
   return application && correctionOf(files, application, subject, application.asyncSettings ?? []);
 }
 
 /** The run of a worse reading simulates the setting, so the model of that run no longer lists it. */
-function modelOf(files: EditedFiles): Model | undefined {
+function compiledOf(files: EditedFiles): ScenarioModel | undefined {
   const { parsed, from } = files.edited();
-  return compile(parsed, from).compiled?.model;
+  return compile(parsed, from).compiled;
 }
 
 function correctionOf(

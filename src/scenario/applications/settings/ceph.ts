@@ -1,7 +1,6 @@
 /** The settings of Rook's Ceph pools. Source: Documentation/CRDs/Block-Storage/ceph-block-pool-crd.md of rook/rook. */
 
 import { evenSpread } from "../../../cluster/applications/rules/quorum.ts";
-import type { StoreRisk } from "../../../cluster/model/store-risks.ts";
 import type { KubernetesObject } from "../../../kube/api/objects.ts";
 import type { StorageClass } from "../../../kube/api/storage.ts";
 import { groupOf } from "../../../kube/read/api-groups.ts";
@@ -10,7 +9,7 @@ import type { PodConfiguration } from "../../../kube/read/pod-configuration.ts";
 import { usersOfClass } from "../../../kube/rules/storage-class-users.ts";
 import type { Topology } from "../../../topology/topology.ts";
 import type { RiskInput } from "../../schema/applications.ts";
-import { countAt, nameOf } from "./row.ts";
+import { countAt, nameOf, type SettingDoubt } from "./row.ts";
 
 const GROUP = "ceph.rook.io";
 
@@ -29,7 +28,7 @@ export function cephRisks(
   objects: readonly KubernetesObject[],
   configuration: PodConfiguration,
   { nodes }: Topology,
-): StoreRisk[] {
+): (SettingDoubt & { readonly of: string })[] {
   const classes = objects.filter((one) => one.kind === "StorageClass").filter(isCeph);
   return classes.flatMap((storageClass) => {
     const hostsMax = Math.max(

@@ -1,8 +1,8 @@
 /** Stores that may lose their data with their pods, although the simulation keeps it. */
 
 import { ROLES } from "../../../cluster/applications/rules/model.ts";
-import type { StoreRisk } from "../../../cluster/model/store-risks.ts";
 import { ANNOTATION_OPERATOR } from "../../../kube/api/well-known.ts";
+import type { RiskInput } from "../../schema/applications.ts";
 import { dataStorageOf, dataVolumesOf } from "../data-storage.ts";
 import { copiesOf, loses, type SettingRow } from "./row.ts";
 
@@ -16,7 +16,7 @@ export const VOLUME_ROWS: readonly SettingRow[] = [
       const places = holders.map(dataStorageOf);
       if (places.length === 0 || places.some((one) => one !== "pod" && one !== "none")) return undefined;
       const copies = copiesOf(store);
-      const lostWith = (setting: string, event: StoreRisk["after"], pods = copies) =>
+      const lostWith = (setting: string, event: RiskInput["after"], pods = copies) =>
         loses(
           setting,
           `its data is lost with ${pods === 1 ? "one pod" : `${pods} pods at once`}`,

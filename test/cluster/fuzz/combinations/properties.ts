@@ -51,7 +51,7 @@ export function summaryOfRun(run: Replication, model: Model): Summary {
     warmUpUs,
     horizonUs,
     replications: 1,
-    trialFacts: trialFactsOf(model),
+    trialFacts: trialFactsOf({ model }),
     ...tables,
   });
 }
