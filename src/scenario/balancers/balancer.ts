@@ -4,10 +4,14 @@
  * The simulator has only neutral kinds of entry point. A product says how its manifests show one, and with which settings.
  * For example, an ingress controller names the image of its pods and reads the annotations that change its retries.
  */
+
 import type { IngressRetries } from "../../cluster/entry-points/rules/model.ts";
 import type { KubernetesObject } from "../../kube/api/objects.ts";
 import type { RouteObject } from "../../kube/api/routes.ts";
+import type { Field } from "../../kube/read/field.ts";
+import type { TopologyNode } from "../../topology/topology.ts";
 import type { WrittenObjects } from "../compile/objects.ts";
+import type { RawManifest } from "../evidence/manifests.ts";
 import type { Announcer } from "./announcer.ts";
 
 export interface Balancer {
@@ -16,6 +20,7 @@ export interface Balancer {
   /** Set for an implementation of the Gateway API whose pods only their label shows. */
   readonly gateway?: GatewayController;
   readonly proxy?: ProxyProgram;
+  readonly networkAgent?: NetworkAgent;
   /** Set if an entry point behaves by default as this product does. The assumptions then cite its `title`. */
   readonly reference?: { readonly of: ReferenceRole; readonly title: string };
 }
@@ -73,4 +78,24 @@ export interface ProxyProgram {
   readonly cacheFolder?: string;
   /** Returns the setting because of which a workload resolves names only when it starts, if `image` is the product's. */
   staticResolution?(image: string, configurationText: string): string | undefined;
+}
+
+/** The DaemonSet of a container network. Its settings can make the whole cluster, or some calls, depend on one node. */
+export interface NetworkAgent {
+  /** Its name in a sentence. */
+  readonly title: string;
+  readonly image: RegExp;
+  /** The ConfigMap, and the key in it, with the host at which the agents reach the API. */
+  readonly apiAddress: { readonly map: string; readonly key: string };
+  egressPolicies?(manifests: readonly RawManifest[], nodes: readonly TopologyNode[]): EgressPolicy[];
+}
+
+/** Sends the calls that leave the cluster through fixed nodes, without a failover. */
+export interface EgressPolicy {
+  /** The kind and the name of its object. */
+  readonly source: string;
+  /** The names of the nodes. */
+  readonly gateways: readonly string[];
+  /** Each has a `podSelector` and a `namespaceSelector`, which choose the callers. */
+  readonly selectors: readonly Field[];
 }

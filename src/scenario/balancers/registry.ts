@@ -1,4 +1,7 @@
-/** The load balancers, address announcers and proxies of src/products, by the role in which a scenario asks for them. */
+/**
+ * The load balancers, address announcers and proxies of src/products, by the role in which a scenario asks for them. They
+ * import parts of the scenario's compiler, so the main thread of the web page cannot load this module.
+ */
 import { present } from "../../base/assert.ts";
 import { BALANCER_BY_PRODUCT } from "../../products/lists/balancer.ts";
 import type { Balancer, ReferenceRole } from "./balancer.ts";
@@ -10,6 +13,7 @@ export const ANNOUNCERS = BALANCERS.flatMap(({ announcer }) => announcer ?? []).
 );
 export const INGRESS_CONTROLLERS = BALANCERS.flatMap(({ ingressController }) => ingressController ?? []);
 export const GATEWAY_CONTROLLERS = BALANCERS.flatMap(({ gateway }) => gateway ?? []);
+export const NETWORK_AGENTS = BALANCERS.flatMap(({ networkAgent }) => networkAgent ?? []);
 export const PROXY_PROGRAMS = BALANCERS.flatMap(({ proxy }) => proxy ?? []);
 
 /** Returns the name of the product whose behaviour is the default of this entry point. */

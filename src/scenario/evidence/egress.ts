@@ -1,16 +1,16 @@
 /** Finds the gateways and proxies through which calls leave a cluster. */
 
 import { namePattern } from "../../base/name-pattern.ts";
-import { sortTexts } from "../../base/units/lists.ts";
 import { listText, nameText } from "../../base/words.ts";
 import type { Service } from "../../kube/api/services.ts";
 import type { WorkloadObject } from "../../kube/api/workloads.ts";
 import { itemsOf } from "../../kube/read/api-rules/rule.ts";
 import type { Field } from "../../kube/read/field.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { NETWORK_AGENTS } from "../balancers/registry.ts";
 import type { CompiledInput } from "./compiled-input.ts";
 import { type HostReference, nodeHost, referencesTo } from "./hosts.ts";
-import { manifestsOf, nameIn, productManifestsOf, selectorIn, textIn } from "./manifests.ts";
+import { manifestsOf, nameIn, selectorIn, textIn } from "./manifests.ts";
 import { nameOf } from "./service-graph.ts";
 
 const CLUSTER_HOST = /\.svc(?:\.|$)/;
@@ -47,22 +47,18 @@ export function natGateways(input: CompiledInput): HostReference[] {
   });
 }
 
-/** Cilium takes the first matching node by name for each gateway, whatever its health. */
-export function ciliumGateways(input: CompiledInput): HostReference[] {
-  return productManifestsOf(input.rawManifests, "CiliumEgressGatewayPolicy").flatMap((policy) => {
-    const listed = itemsOf(policy.in("spec", "egressGateways"));
-    const nodes = (listed.length > 0 ? listed : [policy.in("spec", "egressGateway")]).flatMap((gateway) => {
-      const selects = selectorIn(gateway.at("nodeSelector"));
-      const names = input.model.topology.nodes.flatMap(({ name, labels }) => (selects(labels) ? name : []));
-      return sortTexts(names).slice(0, 1);
-    });
-    return referencesTo(nodes.map(nodeHost), {
-      referrer: `CiliumEgressGatewayPolicy ${nameIn(policy)}`,
-      users: selectedCallers(itemsOf(policy.in("spec", "selectors")), input),
-      claim: CLAIM,
-      role: `the gateway of CiliumEgressGatewayPolicy ${nameIn(policy)}, which does not fail over`,
-    });
-  });
+/** Finds the nodes to which a network's policies pin the calls of some pods. */
+export function pinnedGateways(input: CompiledInput): HostReference[] {
+  const { nodes } = input.model.topology;
+  return NETWORK_AGENTS.flatMap((agent) => agent.egressPolicies?.(input.rawManifests, nodes) ?? []).flatMap(
+    ({ source, gateways, selectors }) =>
+      referencesTo(gateways.map(nodeHost), {
+        referrer: source,
+        users: selectedCallers(selectors, input),
+        claim: CLAIM,
+        role: `the gateway of ${source}, which does not fail over`,
+      }),
+  );
 }
 
 /** OVN-Kubernetes moves an egress IP, but only among the nodes with this label. */

@@ -2,7 +2,7 @@
 
 import { registries, secretStores, storageServers, targetRegistration } from "./add-ons.ts";
 import type { CompiledInput } from "./compiled-input.ts";
-import { ciliumGateways, egressIps, forwardProxies, meshGateways, natGateways } from "./egress.ts";
+import { egressIps, forwardProxies, meshGateways, natGateways, pinnedGateways } from "./egress.ts";
 import type { HostReference } from "./hosts.ts";
 import { unlistedControllers } from "./ingress.ts";
 import { clusterAddresses, externalAddresses } from "./network.ts";
@@ -12,7 +12,7 @@ const FINDERS = [
   externalAddresses,
   unlistedControllers,
   natGateways,
-  ciliumGateways,
+  pinnedGateways,
   egressIps,
   forwardProxies,
   meshGateways,

@@ -4,6 +4,7 @@ import { nameText } from "../../base/words.ts";
 import { itemsOf } from "../../kube/read/api-rules/rule.ts";
 import { type Exposure, exposures } from "../../kube/rules/exposure.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { NETWORK_AGENTS } from "../balancers/registry.ts";
 import type { CompiledInput } from "./compiled-input.ts";
 import { externalDnsNames } from "./external-dns.ts";
 import { type HostReference, referencesTo } from "./hosts.ts";
@@ -22,13 +23,13 @@ const CONFIGURED = [
     client: "kube-proxy",
     role: "the server in its kubeconfig",
   },
-  {
-    map: "cilium-config",
-    key: "k8s-service-host",
+  ...NETWORK_AGENTS.map(({ title, apiAddress: { map, key } }) => ({
+    map,
+    key,
     pattern: /(\S+)/,
-    client: "Cilium",
-    role: "its k8s-service-host",
-  },
+    client: title,
+    role: `its ${key}`,
+  })),
   {
     map: "kubernetes-services-endpoint",
     key: "KUBERNETES_SERVICE_HOST",
@@ -45,7 +46,7 @@ const CONFIGURED = [
   },
 ];
 
-const NETWORK_AGENT = /cilium|calico|flannel|kube-router/;
+const AGENT_IMAGES = [/calico|flannel|kube-router/, ...NETWORK_AGENTS.map(({ image }) => image)];
 
 export function clusterAddresses(input: CompiledInput): HostReference[] {
   const { spec, model, rawManifests, graph, configuration, resolve } = input;
@@ -66,7 +67,9 @@ export function clusterAddresses(input: CompiledInput): HostReference[] {
     role: "which is kubeadm's controlPlaneEndpoint",
   }));
   const inAgents = graph.running
-    .filter((one) => one.kind === "DaemonSet" && runs(one, NETWORK_AGENT))
+    .filter(
+      (workload) => workload.kind === "DaemonSet" && AGENT_IMAGES.some((image) => runs(workload, image)),
+    )
     .map((one) => ({
       referrer: `${subjectOf(one)} api`,
       address:

@@ -5,14 +5,17 @@ import type { Container } from "../../kube/api/containers.ts";
 import { preStopSeconds } from "../../kube/api/pods.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
 import { anySign } from "../applications/signs.ts";
+import { imagesNamed, PROXY_PROGRAMS } from "../balancers/registry.ts";
 import type { CompiledInput } from "./compiled-input.ts";
 import { timerUs } from "./manifests.ts";
 
 const STORE_PROXY = anySign(({ proxies }) => proxies);
 /** Requests pass through these programs, which accept no connection after their stop signal. */
-const PROXY = new RegExp(
-  `(?:^|/)(?:(?:cloud-?sql|gce|alloydb-auth|oauth2)-proxy|${STORE_PROXY}|haproxy|nginx(?:-unprivileged)?)(?:[:@]|$)`,
-);
+const PROXY = imagesNamed([
+  /(?:cloud-?sql|gce|alloydb-auth|oauth2)-proxy/,
+  new RegExp(STORE_PROXY),
+  ...PROXY_PROGRAMS.flatMap(({ abruptImageName }) => abruptImageName ?? []),
+]);
 /** Google's proxies can delay that. `--max-sigterm-delay` and v1's `-term_timeout` end with the last open connection. */
 const DELAY = /min[-_]sigterm[-_]delay[= ]["']?([\w.]+)/i;
 
