@@ -40,6 +40,8 @@ export interface ProductObjects {
   readonly globalServices?: GlobalServices;
   /** An API group whose objects suggest that the cluster has no cloud provider. */
   readonly bareMetalGroup?: string;
+  /** The StorageClass that it creates for the nodes' own disks. Its use suggests that too. */
+  readonly bareMetalClass?: string;
   /** A resource that names a store which the manifests lack gets a warning. */
   readonly storeReferences?: readonly StoreReference[];
   /** By the kind of a resource: the names of the Secrets that its controller creates, which the manifests need not have. */
@@ -109,6 +111,7 @@ export class KnownProducts {
   readonly ingressDialects: readonly IngressDialect[];
   readonly globalServices: readonly GlobalServices[];
   readonly bareMetalGroups: readonly string[];
+  readonly bareMetalClasses: readonly string[];
   readonly storeReferences: readonly StoreReference[];
   readonly createdSecrets: Readonly<Record<string, CreatedSecrets>>;
   readonly storageDrivers: readonly StorageDriver[];
@@ -126,6 +129,7 @@ export class KnownProducts {
     this.ingressDialects = products.flatMap(({ ingressDialect }) => ingressDialect ?? []);
     this.globalServices = products.flatMap(({ globalServices }) => globalServices ?? []);
     this.bareMetalGroups = products.flatMap(({ bareMetalGroup }) => bareMetalGroup ?? []);
+    this.bareMetalClasses = products.flatMap(({ bareMetalClass }) => bareMetalClass ?? []);
     this.storageDrivers = products.flatMap(({ storageDriver }) => storageDriver ?? []);
     this.customKinds = products.flatMap(({ kinds = [] }) => kinds);
     this.#kindsByGroup = Map.groupBy(this.customKinds, ({ group }) => group);

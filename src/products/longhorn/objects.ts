@@ -13,6 +13,7 @@ export const OBJECTS: ProductObjects = {
       appliedTo: (storageClass, manifests) => withSettings(storageClass, longhornSettingsIn(manifests)),
     },
   },
+  bareMetalClass: "longhorn",
   reducer: {
     membersOf: (manifest) => (hasLonghornSettings(manifest) ? reducedLonghornSettings(manifest) : undefined),
   },

@@ -1,12 +1,17 @@
-/** What the manifests suggest about the cluster that they are for. The results quote only the constants below. */
+/** What the manifests suggest about the cluster that they are for. The results quote only known names, and nothing else of the manifests. */
 
 import { isMapping, valueAt } from "../../base/units/plain-data.ts";
 import { groupOf } from "../../kube/read/api-groups.ts";
 import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import type { WrittenObjects } from "./edits.ts";
 
-/** The classes that k3s, Longhorn, MicroK8s and OpenEBS create for the nodes' own disks. */
-const LOCAL_STORAGE_CLASSES = ["local-path", "longhorn", "microk8s-hostpath", "openebs-hostpath"];
+/** The classes that k3s, MicroK8s, OpenEBS and the storage products create for the nodes' own disks. */
+const LOCAL_STORAGE_CLASSES = [
+  "local-path",
+  "microk8s-hostpath",
+  "openebs-hostpath",
+  ...KNOWN_PRODUCTS.bareMetalClasses,
+];
 /** The Helm controller of k3s and RKE2, and the products for bare metal. */
 const API_GROUPS = ["helm.cattle.io", ...KNOWN_PRODUCTS.bareMetalGroups];
 
