@@ -15,13 +15,13 @@ import { nameText } from "../base/words.ts";
 import { ROLES } from "../cluster/applications/rules/model.ts";
 import type { OutageRun } from "../outages/recovery-time.ts";
 import { settingsOf } from "../scenario/applications/detect.ts";
-import { cephRisks } from "../scenario/applications/settings/ceph.ts";
 import { loses, type SettingDoubt } from "../scenario/applications/settings/row.ts";
 import { risksOfInstance, risksOfVolumes } from "../scenario/applications/settings/table.ts";
 import { workloadsOf } from "../scenario/applications/workloads.ts";
 import type { CompiledInput } from "../scenario/evidence/compiled-input.ts";
 import { durationUs } from "../scenario/scalars.ts";
 import type { ApplicationSettings } from "../scenario/schema/applications.ts";
+import { storageRisks } from "../scenario/storage/product-settings.ts";
 import type { DoubtReading, Simplification, Use } from "./shared/definition.ts";
 import { memberLosses } from "./shared/member-losses.ts";
 import { LOST_WRITES, SERVING } from "./shared/metrics.ts";
@@ -108,7 +108,7 @@ function settingsIn({
         const ofVolumes = needsData ? risksOfVolumes([{ workload, role: "member" }], {}) : [];
         return [...risksOfInstance(workload), ...ofVolumes].map((risk) => ({ of, ...risk }));
       }),
-    ...cephRisks(objects, configuration, model.topology),
+    ...storageRisks(objects, configuration, model.topology),
   ];
 }
 

@@ -8,6 +8,7 @@ import { isDeepEqual } from "../../src/base/units/plain-data.ts";
 import { simulate } from "../../src/cluster/simulate.ts";
 import { DELETION_POLICIES } from "../../src/products/longhorn/settings.ts";
 import { Draft } from "../cluster/fuzz/combinations/draft.ts";
+import { app, company } from "../outages/company.ts";
 import {
   claim,
   defaultSetting,
@@ -15,8 +16,7 @@ import {
   longhornClass,
   MOUNT,
   setting,
-} from "../cluster/volumes/longhorn-objects.ts";
-import { app, company } from "../outages/company.ts";
+} from "../products/longhorn/objects.ts";
 import { type Finding, testLaw } from "./law.ts";
 
 interface Fact {

@@ -4,7 +4,7 @@
  */
 
 import type { KubernetesObject } from "../../kube/api/objects.ts";
-import { isCloudDisk, isNodeLocal } from "../../kube/api/provisioners.ts";
+import { isCloudDisk } from "../../kube/api/provisioners.ts";
 import {
   type AccessMode,
   type ClaimSpec,
@@ -14,23 +14,6 @@ import {
 import { claimNameOf, podVolumesOf, VolumeTable } from "../../policies/framework/volumes.ts";
 import type { PodRecord } from "../store/records.ts";
 
-/**
- * Provisioners whose volumes are network file systems or local disks. According to each project's own
- * manifests, their CSIDriver has `attachRequired: false`, or they are not CSI drivers.
- */
-const NOT_ATTACHED: readonly string[] = [
-  "kubernetes.io/no-provisioner",
-  "k8s.io/minikube-hostpath",
-  "nfs.csi.k8s.io",
-  "smb.csi.k8s.io",
-  "cephfs.csi.ceph.com",
-  "efs.csi.aws.com",
-  "fsx.csi.aws.com",
-  "file.csi.azure.com",
-  "filestore.csi.storage.gke.io",
-];
-/** NFS provisioners have many different names, which all contain "nfs". */
-const NFS = /\bnfs\b/i;
 /** The access modes that allow only one node at a time. */
 const EXCLUSIVE: readonly AccessMode[] = ["ReadWriteOnce", "ReadWriteOncePod"];
 
@@ -87,12 +70,12 @@ export class AttachableVolumes {
         : this.#objects.storageClass(claim.storageClassName);
     // A statically provisioned volume without a CSI driver is taken to be a network share or a directory.
     const driver = volume === undefined ? storageClass?.provisioner : volume.object.csi?.driver;
-    if (driver === undefined || isNodeLocal(driver) || NOT_ATTACHED.includes(driver) || NFS.test(driver))
-      return "none";
+    const { skipsAttach, isNetworkStorage } = volume?.object ?? storageClass ?? {};
+    if (driver === undefined || skipsAttach) return "none";
     const className = volume?.object.storageClassName ?? storageClass?.metadata.name ?? "";
     const isDeclared = this.#declaredClasses.includes(className);
     if (!isDeclared && this.#objects.storageClass(className)?.isOnNodeOfPod) return "ownNode";
     const isArray = isDeclared && !isCloudDisk(driver);
-    return isArray || (volume?.object ?? storageClass)?.isNetworkStorage ? "storage" : "provider";
+    return isArray || isNetworkStorage ? "storage" : "provider";
   }
 }

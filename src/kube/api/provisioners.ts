@@ -32,6 +32,27 @@ const NODE_LOCAL: readonly string[] = [
 const NETWORK_FILE_SYSTEMS =
   /\b(?:nfs|smb|glusterfs|efs|fsx|filestore|azure-file)\b|^file\.csi\.azure\.com$/i;
 
+/**
+ * Provisioners whose volumes are network file systems or local disks. According to each project's own
+ * manifests, their CSIDriver has `attachRequired: false`, or they are not CSI drivers.
+ */
+const NOT_ATTACHED: readonly string[] = [
+  "kubernetes.io/no-provisioner",
+  "k8s.io/minikube-hostpath",
+  "nfs.csi.k8s.io",
+  "smb.csi.k8s.io",
+  "efs.csi.aws.com",
+  "fsx.csi.aws.com",
+  "file.csi.azure.com",
+  "filestore.csi.storage.gke.io",
+];
+/** NFS provisioners have many different names, which all contain "nfs". */
+const NFS = /\bnfs\b/i;
+
+export function needsNoAttach(provisioner: string): boolean {
+  return isNodeLocal(provisioner) || NOT_ATTACHED.includes(provisioner) || NFS.test(provisioner);
+}
+
 export function isNetworkFileSystem(provisioner: string): boolean {
   return NETWORK_FILE_SYSTEMS.test(provisioner);
 }

@@ -39,7 +39,15 @@ export interface PersistentVolumeClaim {
   readonly phase?: "Pending" | "Bound" | "Lost";
 }
 
-export interface PersistentVolume {
+/** What the name of a provisioner or a CSI driver shows. A volume that the simulation provisions leaves these to its class. */
+export interface DriverTraits {
+  /** Set for a network file system, and for block storage that the cluster replicates itself. No cloud attaches these. */
+  readonly isNetworkStorage?: true;
+  /** Set if a pod mounts the volumes without attaching them to its node. */
+  readonly skipsAttach?: true;
+}
+
+export interface PersistentVolume extends DriverTraits {
   readonly kind: "PersistentVolume";
   readonly metadata: ObjectMeta;
   /** The volume's size (spec.capacity.storage). */
@@ -53,15 +61,13 @@ export interface PersistentVolume {
   /** spec.nodeAffinity.required. If undefined, every node can mount the volume. */
   readonly nodeAffinity?: readonly NodeSelectorTerm[];
   readonly csi?: { readonly driver: string; readonly volumeHandle: string };
-  /** What the member of a StorageClass says, for the driver in `csi`. It is set only on a volume of the manifests. */
-  readonly isNetworkStorage?: true;
   readonly phase: "Available" | "Bound" | "Released" | "Failed" | "Pending";
 }
 
 /** A storage.k8s.io TopologySelectorTerm. Each of its labels must have one of the listed values. */
 export type TopologySelectorTerm = readonly { readonly key: string; readonly values: readonly string[] }[];
 
-export interface StorageClass {
+export interface StorageClass extends DriverTraits {
   readonly kind: "StorageClass";
   readonly metadata: ObjectMeta;
   readonly provisioner: string;
@@ -77,8 +83,6 @@ export interface StorageClass {
   readonly replication?: "twoZones" | "allZones";
   /** Narrows `allZones` to the zones that a scenario declares. */
   readonly zones?: readonly string[];
-  /** Set for a network file system, and for block storage that the cluster replicates itself. No cloud attaches these. */
-  readonly isNetworkStorage?: true;
   readonly replicas?: VolumeReplicas;
   /** Set if a volume has one replica, which is on the node of its pod. It cannot be attached elsewhere without that node. */
   readonly isOnNodeOfPod?: true;

@@ -43,9 +43,6 @@ const TRANSIENT_VOLUMES = [
   "image",
 ];
 
-/** The custom resources that hold nothing but settings of a store, by API group. */
-const STORE_SETTINGS: ReadonlyMap<string, readonly string[]> = new Map([["ceph.rook.io", ["CephBlockPool"]]]);
-
 export class PodConfiguration {
   readonly #manifests = new Map<string, Field>();
   readonly #sources = new Map<string, Field>();
@@ -92,10 +89,7 @@ export class PodConfiguration {
     const name = `${textAt(metadata, "namespace") || "default"}/${textAt(metadata, "name")}`;
     const ofKind = this.#resources.get(`${group}/${kind}`) ?? new Map<string, Field>();
     this.#resources.set(`${group}/${kind}`, ofKind.set(name, field));
-    return (
-      this.#products.customKind(group, kind)?.holdsSettings === true ||
-      STORE_SETTINGS.get(group)?.includes(kind) === true
-    );
+    return this.#products.customKind(group, kind)?.holdsSettings === true;
   }
 
   resources(group: string, kind: string): Field[] {

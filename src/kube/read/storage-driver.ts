@@ -6,6 +6,10 @@ import type { Field } from "./field.ts";
 export interface StorageDriver {
   /** Matches the provisioners of its classes, and the CSI drivers of its volumes. They work in every zone by default. */
   readonly provisioners: RegExp;
+  /** Those whose CSIDriver has `attachRequired: false`. */
+  readonly unattachedDrivers?: readonly string[];
+  /** Matches those that a CSI controller attaches, although their names lack "csi". */
+  readonly otherCsiDrivers?: RegExp;
   /** The parameters of a class with which a volume no longer works in every zone, and the values that have this effect. */
   readonly confiningParameters?: Readonly<Record<string, RegExp>>;
   /** Returns what the parameters say about the volumes of a class, or undefined if the class is not one of this system. */

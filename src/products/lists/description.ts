@@ -2,6 +2,7 @@
 import { DESCRIPTION as apisix } from "../apisix/description.ts";
 import { DESCRIPTION as argoRollouts } from "../argo-rollouts/description.ts";
 import { DESCRIPTION as cassandra } from "../cassandra/description.ts";
+import { DESCRIPTION as ceph } from "../ceph/description.ts";
 import { DESCRIPTION as cilium } from "../cilium/description.ts";
 import { DESCRIPTION as cloudnativepg } from "../cloudnativepg/description.ts";
 import { DESCRIPTION as cockroachdb } from "../cockroachdb/description.ts";
@@ -23,6 +24,7 @@ import { DESCRIPTION as kuma } from "../kuma/description.ts";
 import { DESCRIPTION as leaderWorkerSet } from "../leader-worker-set/description.ts";
 import { DESCRIPTION as linkerd } from "../linkerd/description.ts";
 import { DESCRIPTION as loki } from "../loki/description.ts";
+import { DESCRIPTION as longhorn } from "../longhorn/description.ts";
 import { DESCRIPTION as metallb } from "../metallb/description.ts";
 import { DESCRIPTION as minio } from "../minio/description.ts";
 import { DESCRIPTION as mongodb } from "../mongodb/description.ts";
@@ -30,6 +32,7 @@ import { DESCRIPTION as mysql } from "../mysql/description.ts";
 import { DESCRIPTION as nats } from "../nats/description.ts";
 import { DESCRIPTION as nginx } from "../nginx/description.ts";
 import { DESCRIPTION as patroni } from "../patroni/description.ts";
+import { DESCRIPTION as portworx } from "../portworx/description.ts";
 import { DESCRIPTION as postgresql } from "../postgresql/description.ts";
 import { DESCRIPTION as prometheus } from "../prometheus/description.ts";
 import { DESCRIPTION as rabbitmq } from "../rabbitmq/description.ts";
@@ -43,6 +46,7 @@ export const DESCRIPTION_BY_PRODUCT = {
   apisix,
   "argo-rollouts": argoRollouts,
   cassandra,
+  ceph,
   cilium,
   cloudnativepg,
   cockroachdb,
@@ -64,6 +68,7 @@ export const DESCRIPTION_BY_PRODUCT = {
   "leader-worker-set": leaderWorkerSet,
   linkerd,
   loki,
+  longhorn,
   metallb,
   minio,
   mongodb,
@@ -71,6 +76,7 @@ export const DESCRIPTION_BY_PRODUCT = {
   nats,
   nginx,
   patroni,
+  portworx,
   postgresql,
   prometheus,
   rabbitmq,

@@ -5,6 +5,7 @@ import { hasLonghornSettings, longhornSettingsIn, reducedLonghornSettings } from
 export const OBJECTS: ProductObjects = {
   storageDriver: {
     provisioners: /\blonghorn\b/i,
+    otherCsiDrivers: /longhorn/,
     // With one replica, the data is lost with its node.
     confiningParameters: { numberOfReplicas: /^1$/ },
     traitsOf,

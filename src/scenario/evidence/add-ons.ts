@@ -6,6 +6,7 @@ import type { WorkloadObject } from "../../kube/api/workloads.ts";
 import { itemsOf } from "../../kube/read/api-rules/rule.ts";
 import type { Field } from "../../kube/read/field.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { ALL_SIGNS, type SecretServerSigns } from "../applications/signs.ts";
 import type { CompiledInput } from "./compiled-input.ts";
 import { type Host, type HostReference, podsHost, referencesTo } from "./hosts.ts";
@@ -75,7 +76,7 @@ export function storageServers(input: CompiledInput): HostReference[] {
     const drivers = sources.map((one) => textIn(one, "provisioner") || textIn(one, "csi", "driver"));
     const addresses = [...sources, ...volumesOf(workload, input)].map(serverIn);
     const servers = [...addresses.flatMap(resolve), ...drivers.flatMap((one) => provisioners.get(one) ?? [])];
-    const isAttached = drivers.some((one) => /csi|longhorn/.test(one) && !/nfs|smb|efs|file/.test(one));
+    const isAttached = drivers.some(isAttachedByCsi);
     return [
       ...referencesTo(servers, {
         referrer: `${of} fileServer`,
@@ -177,4 +178,11 @@ function volumeSources({ objects, rawManifests }: CompiledInput): (workload: Wor
           volumeClaimTemplate?.spec ?? claims.get(`${workload.metadata.namespace}/${claimName}`) ?? [],
       )
       .flatMap(sourcesOf);
+}
+
+function isAttachedByCsi(driver: string): boolean {
+  const isCsi =
+    driver.includes("csi") ||
+    KNOWN_PRODUCTS.storageDrivers.some(({ otherCsiDrivers }) => otherCsiDrivers?.test(driver));
+  return isCsi && !/nfs|smb|efs|file/.test(driver);
 }

@@ -15,7 +15,6 @@ import {
 } from "../../kube/read/reduce/reduce.ts";
 import type { YamlDocument } from "../../kube/read/yaml-document.ts";
 import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
-import { reducedPoolSpec } from "../applications/settings/ceph.ts";
 import { policyIn } from "../compile/descheduler-policy.ts";
 import { type InitWait, withNamedServices } from "../evidence/named-services.ts";
 
@@ -55,8 +54,7 @@ function reducedObjects(object: Field): Mapping[] {
     isReadByOperator(value, KNOWN_PRODUCTS)
   )
     return [reducedManifest(value, KNOWN_PRODUCTS)];
-  const spec = reducedPoolSpec(object);
-  return [{ ...stubOf(value, KNOWN_PRODUCTS), ...(spec && { spec }) }];
+  return [stubOf(value, KNOWN_PRODUCTS)];
 }
 
 /** The items of a typed list such as `PodList` may omit their kind. */

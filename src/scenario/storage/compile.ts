@@ -6,8 +6,8 @@ import type { KubernetesObject } from "../../kube/api/objects.ts";
 import type { StorageClass } from "../../kube/api/storage.ts";
 import { LABEL_ZONE } from "../../kube/api/well-known.ts";
 import type { PodConfiguration } from "../../kube/read/pod-configuration.ts";
+import { STORAGE_BY_PRODUCT } from "../../products/lists/storage.ts";
 import { type Centre, clusterOfCentre, type Topology } from "../../topology/topology.ts";
-import { poolNeedingEveryZone } from "../applications/settings/ceph.ts";
 import { addAssumption, DECIDING, KEY } from "../assumptions.ts";
 import type { ObjectContext } from "../compile/objects.ts";
 import { compilePlacedStore, type PlacedStoreSettings } from "../compile/placed-store.ts";
@@ -42,7 +42,7 @@ export function compileStorage(
     for (const object of objects.filter((one) => one.kind === "StorageClass")) {
       const className = object.metadata.name;
       const declared = inputs.find((one) => one.class === className);
-      const input = withCephPool(object, declared, { cluster, objects }, context) ?? declared;
+      const input = entryForEveryZone(object, declared, { cluster, objects }, context) ?? declared;
       if (input === undefined && !object.replicas?.namesPlaces) continue;
       const workloads = workloadsOn(className, objects);
       if (input === undefined && workloads.length === 0) continue;
@@ -90,8 +90,8 @@ export function withDeclaredStorage(
   });
 }
 
-/** Returns the entry that the class's Ceph pool implies, if its `min_size` needs a copy in every centre. */
-function withCephPool(
+/** Returns the entry that a setting of the class's product implies, if that needs a copy in every centre. */
+function entryForEveryZone(
   object: StorageClass,
   declared: StorageInput | undefined,
   { cluster, objects }: ClusterObjects,
@@ -106,10 +106,13 @@ function withCephPool(
         ({ id }) => clusterOfCentre(topology, id) === cluster && storageWorkersIn(id, topology).length > 0,
       )
       .map((one) => one.name);
-  const pool = poolNeedingEveryZone(object, configuration, centres.length, declared?.centres !== undefined);
-  if (pool === undefined || workloadsOn(name, objects).length === 0 || !facts?.use("storeSetting"))
+  const areDeclared = declared?.centres !== undefined;
+  const [setting] = Object.values(STORAGE_BY_PRODUCT).flatMap(
+    (product) => product.settingNeedingEveryZone?.(object, configuration, centres.length, areDeclared) ?? [],
+  );
+  if (setting === undefined || workloadsOn(name, objects).length === 0 || !facts?.use("storeSetting"))
     return undefined;
-  const text = `StorageClass ${name} is in ${pool}, so its volumes need ${listText([...new Set(centres)])}`;
+  const text = `StorageClass ${name} is in ${setting}, so its volumes need ${listText([...new Set(centres)])}`;
   problems.assume({ text, file: place.document.file, field: "storage[].replication", ...DECIDING });
   return { ...declared, class: name, centres, replication: { mode: "sync" } };
 }

@@ -1,9 +1,12 @@
-/** Asks each storage product for its settings in a scenario, and for the servers that its classes need. */
+/** Asks each storage product for its settings in a scenario, for the servers that its classes need, and for their risks. */
 import type { Model } from "../../cluster/model/model.ts";
 import type { KubernetesObject } from "../../kube/api/objects.ts";
+import type { PodConfiguration } from "../../kube/read/pod-configuration.ts";
+import { usersOfClass } from "../../kube/rules/storage-class-users.ts";
 import { STORAGE_BY_PRODUCT } from "../../products/lists/storage.ts";
 import type { Topology } from "../../topology/topology.ts";
 import type { ObjectContext } from "../compile/objects.ts";
+import type { RiskInput } from "../schema/applications.ts";
 import type { ScenarioFields, ScenarioSpec } from "../schema/scenario.ts";
 import type { ClusterObjects } from "./compile.ts";
 
@@ -42,4 +45,21 @@ export function compileProductClasses(
       );
   });
   return shareManagers.length === 0 ? {} : { shareManagers };
+}
+
+/** Returns the settings of storage products that are not simulated, once for each workload that has such a volume. */
+export function storageRisks(
+  objects: readonly KubernetesObject[],
+  configuration: PodConfiguration,
+  topology: Topology,
+): (RiskInput & { readonly of: string })[] {
+  return objects
+    .filter((object) => object.kind === "StorageClass")
+    .flatMap((storageClass) => {
+      const risks = PRODUCTS.flatMap(
+        (product) => product.risksOf?.(storageClass, configuration, topology) ?? [],
+      );
+      if (risks.length === 0) return [];
+      return usersOfClass(storageClass, objects).flatMap((of) => risks.map((risk) => ({ of, ...risk })));
+    });
 }

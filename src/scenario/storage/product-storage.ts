@@ -3,9 +3,11 @@ import type { PlacedStoreModel } from "../../cluster/applications/rules/places.t
 import type { ShareManagerModel } from "../../cluster/model/storage.ts";
 import type { KubernetesObject } from "../../kube/api/objects.ts";
 import type { StorageClass } from "../../kube/api/storage.ts";
+import type { PodConfiguration } from "../../kube/read/pod-configuration.ts";
 import type { Centre, Topology } from "../../topology/topology.ts";
 import type { ObjectContext } from "../compile/objects.ts";
 import type { PlacedStoreSettings } from "../compile/placed-store.ts";
+import type { RiskInput } from "../schema/applications.ts";
 import type { ScenarioFields, ScenarioSpec } from "../schema/scenario.ts";
 
 export interface ProductStorage {
@@ -23,6 +25,18 @@ export interface ProductStorage {
    * NFS server that its ReadWriteMany volumes need, if that is simulated.
    */
   compileClass?(storageClass: StorageClass, context: ClassContext): ShareManagerModel | undefined;
+  /** Is called for every class. Returns the settings behind it that are not simulated, although they can change a result. */
+  risksOf?(storageClass: StorageClass, configuration: PodConfiguration, topology: Topology): RiskInput[];
+  /**
+   * Is called for every class. If its volumes stop without any one of `zoneCount` zones, this completes the sentence
+   * "StorageClass NAME is in ..." with the reason. `areDeclared` says whether the scenario has listed those zones.
+   */
+  settingNeedingEveryZone?(
+    storageClass: StorageClass,
+    configuration: PodConfiguration,
+    zoneCount: number,
+    areDeclared: boolean,
+  ): string | undefined;
 }
 
 /** Where a product puts the replicas of a volume, and how these fail over. */

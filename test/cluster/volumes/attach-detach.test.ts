@@ -4,10 +4,16 @@
  * detaching 1 s.
  */
 import { describe, expect, it } from "vitest";
+import { present } from "../../../src/base/assert.ts";
 import { SECOND } from "../../../src/base/units/time.ts";
 import { AttachableVolumes } from "../../../src/cluster/volumes/attachable.ts";
 import type { KubernetesObject } from "../../../src/kube/api/objects.ts";
 import type { PodSpec } from "../../../src/kube/api/pods.ts";
+import { Field } from "../../../src/kube/read/field.ts";
+import { readStorageClass } from "../../../src/kube/read/kinds/volumes.ts";
+import { Problems } from "../../../src/kube/read/problems.ts";
+import { readYaml } from "../../../src/kube/read/yaml-reader.ts";
+import { KNOWN_PRODUCTS } from "../../../src/products/known-products.ts";
 import { NodeHarness } from "../node-harness.ts";
 
 const meta = (name: string, namespace = "") => ({
@@ -29,15 +35,12 @@ function claim(accessMode: "ReadWriteOnce" | "ReadWriteMany", storageClassName: 
   return { kind: "PersistentVolumeClaim", metadata: meta("data", "default"), spec };
 }
 
+/** The reader finds out what the name of a provisioner means. */
 function storageClass(provisioner: string): KubernetesObject {
-  return {
-    kind: "StorageClass",
-    metadata: meta("block"),
-    provisioner,
-    volumeBindingMode: "WaitForFirstConsumer",
-    allowedTopologies: [],
-    isDefault: false,
-  };
+  const manifest = { metadata: { name: "block" }, provisioner, volumeBindingMode: "WaitForFirstConsumer" };
+  const [document] = readYaml(JSON.stringify(manifest), "class.yaml", new Problems());
+  const field = Field.root(present(document, "the manifest of the class"), new Problems());
+  return readStorageClass(field, { products: KNOWN_PRODUCTS });
 }
 
 const OBJECTS = [storageClass("ebs.csi.aws.com"), claim("ReadWriteOnce", "block")];

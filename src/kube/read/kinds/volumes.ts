@@ -5,7 +5,7 @@
 
 import { driverOf, handleOf, MIGRATED_SOURCES } from "../../api/migrated-volumes.ts";
 import type { InTreeDisk, Volume } from "../../api/pods.ts";
-import { isNetworkFileSystem, isZoneLabel } from "../../api/provisioners.ts";
+import { isNetworkFileSystem, isZoneLabel, needsNoAttach } from "../../api/provisioners.ts";
 import type {
   AccessMode,
   ClaimSpec,
@@ -13,6 +13,7 @@ import type {
   CSIDriver,
   CSINode,
   CSIStorageCapacity,
+  DriverTraits,
   PersistentVolume,
   PersistentVolumeClaim,
   StorageClass,
@@ -121,7 +122,7 @@ export function readPersistentVolume(object: Field, { products }: ReadOptions): 
       : {}),
     ...(required.checkMapping() ? { nodeAffinity: readNodeSelectorTerms(required) } : {}),
     ...(csi === undefined ? {} : { csi }),
-    ...(csi && isNetworkDriver(csi.driver, products.storageDrivers) && { isNetworkStorage: true }),
+    ...(csi && driverTraitsOf(csi.driver, products.storageDrivers)),
     // The phase defaults to Available, because the volume controller sets that phase on a new volume
     // immediately.
     phase: object
@@ -148,9 +149,11 @@ export function readStorageClass(object: Field, { products: { storageDrivers } }
   const metadata = readMetadata(object, "cluster");
   const provisioner = object.at("provisioner").string();
   const parameters = object.at("parameters");
-  const isNetworkStorage = isNetworkDriver(provisioner, storageDrivers);
+  const driverTraits = driverTraitsOf(provisioner, storageDrivers);
   const replication =
-    isNetworkStorage && !isConfined(parameters, storageDrivers) ? "allZones" : diskReplicationOf(parameters);
+    driverTraits.isNetworkStorage && !isConfined(parameters, storageDrivers)
+      ? "allZones"
+      : diskReplicationOf(parameters);
   const allowedTopologies = object.at("allowedTopologies").list().map(readTopologyTerm);
   const storageClass: StorageClass = {
     kind: "StorageClass",
@@ -162,7 +165,7 @@ export function readStorageClass(object: Field, { products: { storageDrivers } }
     allowedTopologies,
     isDefault: DEFAULT_CLASS_ANNOTATIONS.some((key) => metadata.annotations[key] === "true"),
     ...(replication !== undefined && { replication }),
-    ...(isNetworkStorage && { isNetworkStorage }),
+    ...driverTraits,
   };
   const [traits] = storageDrivers.flatMap((driver) => driver.traitsOf?.(provisioner, parameters) ?? []);
   if (traits !== undefined) return { ...storageClass, ...traits };
@@ -170,8 +173,12 @@ export function readStorageClass(object: Field, { products: { storageDrivers } }
   return replicas === undefined ? storageClass : { ...storageClass, replicas };
 }
 
-function isNetworkDriver(name: string, drivers: readonly StorageDriver[]): boolean {
-  return isNetworkFileSystem(name) || drivers.some(({ provisioners }) => provisioners.test(name));
+function driverTraitsOf(name: string, drivers: readonly StorageDriver[]): DriverTraits {
+  const isNetworkStorage =
+    isNetworkFileSystem(name) || drivers.some(({ provisioners }) => provisioners.test(name));
+  const skipsAttach =
+    needsNoAttach(name) || drivers.some(({ unattachedDrivers }) => unattachedDrivers?.includes(name));
+  return { ...(isNetworkStorage && { isNetworkStorage }), ...(skipsAttach && { skipsAttach }) };
 }
 
 /** Drivers share the names of such parameters, so each counts for every provisioner. */

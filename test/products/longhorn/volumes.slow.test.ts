@@ -9,13 +9,13 @@ import { longhornSettingsIn } from "../../../src/products/longhorn/settings.ts";
 import { reducedManifests } from "../../../src/scenario/init/piped.ts";
 import { SIMPLIFICATIONS } from "../../../src/simplifications/lists/definitions.ts";
 import { assessed } from "../../check/harness.ts";
+import { cityLost, cut, lost, TOPOLOGY } from "../../cluster/applications/disasters.ts";
+import { run, scenarioText } from "../../cluster/applications/harness.ts";
+import { compiledOf } from "../../cluster/scenarios.ts";
+import { expectSameRun, warmUpOf } from "../../cluster/warm-up-support.ts";
 import { NO_EVIDENCE } from "../../hand-made.ts";
 import { app } from "../../outages/company.ts";
-import { cityLost, cut, lost, TOPOLOGY } from "../applications/disasters.ts";
-import { run, scenarioText } from "../applications/harness.ts";
-import { compiledOf } from "../scenarios.ts";
-import { expectSameRun, warmUpOf } from "../warm-up-support.ts";
-import { claim, defaultSetting, helmChart, longhornClass, MOUNT, setting } from "./longhorn-objects.ts";
+import { claim, defaultSetting, helmChart, longhornClass, MOUNT, setting } from "./objects.ts";
 
 const POLICY = "node-down-pod-deletion-policy";
 const BOTH = "delete-both-statefulset-and-deployment-pod";
