@@ -13,6 +13,9 @@
  * What a release did not measure stays unknown, because any value could turn it into a good result. For example, a run without
  * an outcome may have lost data, so it does not get an empty list of reasons.
  *
+ * If shards with and without ids are merged, a doubt that one kind has settled leaves the reliances of the other. The answer
+ * then keeps that WARN.
+ *
  * The tables need no change. Releases have only appended columns, and a missing cell is read like an empty one.
  */
 

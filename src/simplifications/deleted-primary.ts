@@ -1,10 +1,8 @@
 import { nameText } from "../base/words.ts";
+import { builtInProfile } from "../scenario/applications/registry.ts";
 import type { DoubtReading, Simplification } from "./shared/definition.ts";
 import { SERVING } from "./shared/metrics.ts";
 import { withRule } from "./shared/reading-changes.ts";
-
-/** The default of the operator's `smartShutdownTimeout`. */
-const SMART_SHUTDOWN = "3m";
 
 export const SIMPLIFICATION: Simplification = {
   name: "deletedPrimary",
@@ -24,23 +22,26 @@ export const SIMPLIFICATION: Simplification = {
     })),
   doubt: {
     rank: 190,
-    reading: `The primary refuses new connections for ${SMART_SHUTDOWN}, or for its grace period.`,
+    reading: "The primary refuses new connections for that default time, or for its grace period.",
     assumed: "a deleted primary hands over at once",
     canRelieve: true,
     worse: ({ model: { applications = [] } }) =>
-      applications.filter(({ profile }) => profile === "cloudnativepg").map(({ name }) => readingOf(name)),
+      applications.flatMap(({ name, profile }) => {
+        const wait = builtInProfile(profile)?.sessionsWait;
+        return wait === undefined ? [] : readingOf(name, wait);
+      }),
   },
   fixes: ["smartShutdown"],
 };
 
 /** The primary's pod closes its port at once and is slow to stop, and its rule allows no handover. */
-function readingOf(of: string): DoubtReading {
+function readingOf(of: string, wait: string): DoubtReading {
   return {
     of,
-    worse: `the deleted primary of ${nameText(of)} waits ${SMART_SHUTDOWN} for its sessions to end`,
+    worse: `the deleted primary of ${nameText(of)} waits ${wait} for its sessions to end`,
     fields: (spec) => ({
-      ...withRule({ of, handover: false, detection: SMART_SHUTDOWN })(spec),
-      workload: { timings: [...(spec.workload?.timings ?? []), { of, stop: SMART_SHUTDOWN, close: "0s" }] },
+      ...withRule({ of, handover: false, detection: wait })(spec),
+      workload: { timings: [...(spec.workload?.timings ?? []), { of, stop: wait, close: "0s" }] },
     }),
   };
 }

@@ -23,6 +23,9 @@ export const SIMPLIFICATION: Simplification<UnstatedTtl> = {
     description:
       "A step that shifts traffic, and lasts at least as long as a DNS name's TTL, includes that TTL.",
     when: "Such a step acted.",
+    details: [
+      "This applies if the `dns` entry point does not state `stepsIncludeTtl`. The users are then taken to have moved when the step ends.",
+    ],
   },
   remedy: {
     field: "network.entryPoints[].stepsIncludeTtl",

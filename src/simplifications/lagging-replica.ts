@@ -4,6 +4,7 @@ import { nameText } from "../base/words.ts";
 import type { ApplicationModel } from "../cluster/applications/rules/model.ts";
 import { mean } from "../engine/variates.ts";
 import type { OutageRun } from "../outages/recovery-time.ts";
+import { BUILT_IN_PROFILES } from "../scenario/applications/registry.ts";
 import type { Simplification } from "./shared/definition.ts";
 import { memberWorkloadsOf } from "./shared/facts.ts";
 import { SERVING } from "./shared/metrics.ts";
@@ -12,6 +13,8 @@ import { conditionsOf, holdsAt, metricOf } from "./shared/run-queries.ts";
 
 /** About the least that PostgreSQL logs for one row and its commit. It stands in for a missing `writeSize`. */
 const WRITE_BYTES_MIN = 100;
+
+const PROMOTERS = BUILT_IN_PROFILES.flatMap(({ title, limitsLag }) => (limitsLag ? title : [])).join(" or ");
 
 /** A store with a limit on lag, but without a `writeSize`. Its id is the application. */
 export interface LagLimit extends Evidence {
@@ -43,19 +46,19 @@ export const SIMPLIFICATION: Simplification<LagLimit> = {
       .map(({ id }) => ({
         id,
         of: id,
-        text: `Patroni promotes a replica of ${nameText(id)} that lags beyond its limit`,
+        text: `${PROMOTERS} promotes a replica of ${nameText(id)} that lags beyond its limit`,
       })),
   doubt: {
     rank: 150,
     reading: `Each write has ${WRITE_BYTES_MIN} bytes.`,
-    assumed: "Patroni promotes a replica whatever its lag",
+    assumed: `${PROMOTERS} promotes a replica whatever its lag`,
     canRelieve: true,
     statedIn: "data.*.writeSize",
     // With any `writeSize`, the model knows the lag in bytes and applies the limit.
     worse: ({ evidence }) =>
       evidence.map(({ id, workloads }) => ({
         of: id,
-        worse: `Patroni refuses to promote a replica of ${nameText(id)} that lags beyond its limit`,
+        worse: `${PROMOTERS} refuses to promote a replica of ${nameText(id)} that lags beyond its limit`,
         fields: withData(workloads, { writeSize: `${WRITE_BYTES_MIN}B` }),
       })),
   },
@@ -63,7 +66,7 @@ export const SIMPLIFICATION: Simplification<LagLimit> = {
 };
 
 /**
- * Returns the RPO above which a promoted replica has exceeded Patroni's limit on lag, even with the smallest writes. It is
+ * Returns the RPO above which a promoted replica has exceeded the limit on lag, even with the smallest writes. It is
  * undefined if there is no such limit, or if the model applies it because the size of a write is known.
  */
 function laggingRpoUs(application: ApplicationModel): Micros | undefined {
@@ -76,7 +79,7 @@ function laggingRpoUs(application: ApplicationModel): Micros | undefined {
 }
 
 /**
- * Whether the store can have got a new primary without an operator. Patroni's limit on lag applies only to such a failover.
+ * Whether the store can have got a new primary without an operator. The limit on lag applies only to such a failover.
  * A run that records neither a period without a primary nor a manual promotion does not rule one out.
  */
 function mayHaveFailedOverAlone(store: string, run: OutageRun): boolean {

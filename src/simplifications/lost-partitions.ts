@@ -10,6 +10,7 @@ import type { Evidence } from "../base/evidence.ts";
 import { nameText } from "../base/words.ts";
 import { type ApplicationModel, topicsOf } from "../cluster/applications/rules/model.ts";
 import type { OutageRun } from "../outages/recovery-time.ts";
+import { builtInProfile } from "../scenario/applications/registry.ts";
 import type { Claim, Simplification, Use } from "./shared/definition.ts";
 import { holdersOf } from "./shared/facts.ts";
 import { type MemberLoss, memberLosses } from "./shared/member-losses.ts";
@@ -37,21 +38,18 @@ export const SIMPLIFICATION: Simplification<PartitionedStore> = {
   metrics: [...SERVING, ...LOST_WRITES],
   detectInModel: ({ applications = [] }) =>
     applications
-      .filter(({ profile = "" }) => PARTITIONED.includes(profile))
+      .filter(({ profile }) => builtInProfile(profile)?.hasPartitionedData)
       .map((application) => ({
         id: application.name,
         holders: holdersOf(application),
         partitions: application.partitions,
-        assignsByMember: application.profile === "kafka-zookeeper",
+        assignsByMember: builtInProfile(application.profile)?.assignsReplicasByMember === true,
       })),
   reliedOn: (run, { evidence }) => [
     ...evidence.flatMap((store) => survivingPartitions(run, store)),
     ...averagedStops(run),
   ],
 };
-
-/** With their usual number of replicas, each partition of these is only sure to survive the loss of one member. */
-const PARTITIONED = ["kafka", "kafka-zookeeper", "cassandra", "cockroachdb", "elasticsearch", "ingesters"];
 
 function survivingPartitions(run: OutageRun, store: PartitionedStore): Use[] {
   const { id: of, holders } = store;

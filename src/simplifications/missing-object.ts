@@ -21,6 +21,10 @@ export const SIMPLIFICATION: Simplification<LackedObjects> = {
     description:
       "Pods start in every cluster, even if only the main one's manifests have a ConfigMap, Secret, ServiceAccount or RuntimeClass that they need.",
     when: "Users who need those pods entered that cluster, or the pods belong to a store.",
+    details: [
+      "The main cluster is the first that `replicas` does not reduce. It shows every day that its pods have what they need, whereas a standby shows that only when it takes over. An object that a standby's manifests lack may also be created in another way, so its absence is only a doubt.",
+      "An ExternalSecret, a SealedSecret or a Certificate counts as the Secret that it creates, and needs its store or issuer.",
+    ],
   },
   remedy: {
     field: "clusters[].workload",

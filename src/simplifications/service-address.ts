@@ -21,6 +21,9 @@ export const SIMPLIFICATION: Simplification<Dependency> = {
       text: "MetalLB or kube-vip [announces the address](../concepts/traffic.md#addresses-in-the-manifests) of a Service with users, or kube-vip that of the API.",
       overriddenBy: ["network.entryPoints", "controlPlane.apiServer.failover"],
     },
+    details: [
+      "Even an address that the manifests show is left out if the scenario has several clusters and no `dns` entry point, if it uses `network.standby` or `addNodes`, or if the Service's ingress controller is not in the manifests.",
+    ],
   },
   remedy: {
     field: "network.entryPoints",

@@ -16,6 +16,9 @@ export const SIMPLIFICATION: Simplification = {
     description:
       "If the entry point behind a DNS name is not deployed in a centre, the record for that centre names its nodes.",
     when: "The name sent users to such a centre.",
+    details: [
+      "The DNS record for such a centre may point to the centre's nodes, and bypass the entry point. Seatrial assumes so only if the centre has nodes.",
+    ],
   },
   remedy: {
     field: "network.entryPoints[].in",

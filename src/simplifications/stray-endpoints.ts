@@ -1,10 +1,3 @@
-/**
- * A Service can also select workloads which declare none of its target ports, such as the workers of a chart.
- *
- * With a numeric `targetPort`, such a pod is an endpoint, and refuses its share of the requests unless it listens without
- * declaring the port. With a named one it is no endpoint, which matters only once the other pods are lost.
- */
-
 import { listText, nameText } from "../base/words.ts";
 import type { PodSpec } from "../kube/api/pods.ts";
 import type { Service, ServicePort } from "../kube/api/services.ts";
@@ -26,6 +19,9 @@ export const SIMPLIFICATION: Simplification<Dependency> = {
     description:
       "Every pod that a Service selects answers, even if only its other pods declare a target port.",
     when: "The port is a number. Or it is a name, and the pods that declare it were lost.",
+    details: [
+      "A Service can also select workloads that declare none of its target ports, such as the workers of a chart. With a numeric `targetPort`, such a pod is an endpoint, and refuses its share of the requests unless it listens without declaring the port. With a named one it is no endpoint, which matters only once the other pods are lost.",
+    ],
   },
   remedy: { field: "workload.manifests", text: "narrow the selector, or declare the port" },
   metrics: REQUESTS,

@@ -22,6 +22,9 @@ export const SIMPLIFICATION: Simplification<UnfencedPlace> = {
     description:
       "The links of a centre or site return together with its power, so its old etcd members and primaries learn of a failover at once.",
     when: "The power returned within the run, and a runbook had replaced etcd or a store without fencing it there.",
+    details: [
+      "A delay of the links matters, because the old members cannot learn of their successors until the links are back.",
+    ],
   },
   remedy: {
     field: "actors[].do[].fence",

@@ -12,6 +12,9 @@ export const SIMPLIFICATION: Simplification = {
     description:
       "Without a step `restoreData`, the RPO of damaged data is that of the best copy at the notice.",
     when: "That copy was a delayed replica, or a backup that expires within a day.",
+    details: [
+      "That copy may not last. Nothing stops a delayed replica by itself, whereas a day is enough to start a restore without a runbook.",
+    ],
   },
   remedy: { field: "actors", text: "add a runbook with the step `restoreData`" },
   metrics: LOST_WRITES,

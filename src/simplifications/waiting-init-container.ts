@@ -23,6 +23,9 @@ export const SIMPLIFICATION: Simplification<Dependency> = {
     description:
       "An init container finishes in its usual time, even if it probes a Service and never gives up.",
     when: "That Service had no pods while a recovery needed a new pod, and the objective does not allow for the wait.",
+    details: [
+      "Only the command of the init container is read, so a wait in a script of its image is not found.",
+    ],
   },
   metrics: REQUESTS,
   ...fromDependencies(initWaits),

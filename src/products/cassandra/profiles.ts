@@ -15,6 +15,7 @@ export const CASSANDRA: BuiltInProfile = {
   name: "cassandra",
   title: "Cassandra",
   rank: 170,
+  hasPartitionedData: true,
   sources: ["https://cassandra.apache.org/doc/latest/cassandra/architecture/dynamo.html"],
   assumes: "requests use at least QUORUM, and a failure takes at most one of a row's three replicas",
   assumedLayout: "has 3 replicas of each row, and its clients use QUORUM",

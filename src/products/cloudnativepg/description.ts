@@ -9,7 +9,7 @@ export const DESCRIPTION: Description = {
     "The operator starts a failover once the primary's pod is not Ready. The Cluster's `failoverDelay` and `primaryLease.leaseDurationSeconds` are read from the manifests, and add to that time.",
     "The operator promotes the best replica even if it lacks confirmed writes, unless `failoverQuorum` is set.",
     "An isolated primary fails its liveness probe after 30 s, but its open sessions write for another `smartShutdownTimeout`, even if the partition ends. Without `isolationCheck`, or before version 1.27, it writes for as long as it is isolated.",
-    "These [settings](../reference/simplifications.md) change the result or qualify it: those of [PostgreSQL](postgresql.md), and the annotation `cnpg.io/reconciliationLoop: disabled`.",
+    "These [settings](../simplifications/store-setting.md) change the result or qualify it: those of [PostgreSQL](postgresql.md), and the annotation `cnpg.io/reconciliationLoop: disabled`.",
     "## Replica clusters",
     "A Cluster with `spec.replica` is a [standby cluster](../concepts/applications.md#in-several-clusters) if the primary cluster has a Cluster of the same name. If its source has no `connectionParameters`, it only reads the WAL archive. Its lag is then the time until the primary archives a segment. That is the primary's `archive_timeout`, 5m by default, or the time in which `writes` of `writeSize` fill 16 MiB, if that is shorter.",
     "Each of these gives a `WARN`:",

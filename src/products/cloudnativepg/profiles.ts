@@ -20,6 +20,8 @@ export const CLOUDNATIVEPG: BuiltInProfile = {
   name: "cloudnativepg",
   title: "CloudNativePG",
   rank: 10,
+  // The default of `smartShutdownTimeout`.
+  sessionsWait: "3m",
   sources: [
     "https://github.com/cloudnative-pg/cloudnative-pg: docs/src/failover.md, instance_manager.md, replication.md",
   ],

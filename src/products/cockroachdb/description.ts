@@ -7,6 +7,6 @@ export const DESCRIPTION: Description = {
   names: /cockroach/i,
   details: [
     "With `podManagementPolicy: OrderedReady`, pods whose probe asks for `/health?ready=1` can [wait for each other](../reference/application-details.md#members-that-wait-for-each-other) after a restart.",
-    "These [settings](../reference/simplifications.md) change the result or qualify it: `num_replicas`, and the absence of `--locality`.",
+    "These [settings](../simplifications/store-setting.md) change the result or qualify it: `num_replicas`, and the absence of `--locality`.",
   ],
 };

@@ -14,6 +14,7 @@ export const COCKROACHDB: BuiltInProfile = {
   name: "cockroachdb",
   title: "CockroachDB",
   rank: 210,
+  hasPartitionedData: true,
   sources: [
     "https://github.com/cockroachdb/cockroach: pkg/base/config.go",
     "https://github.com/cockroachdb/helm-charts",

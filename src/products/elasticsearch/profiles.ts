@@ -40,6 +40,7 @@ export const ELASTICSEARCH: BuiltInProfile = {
   name: "elasticsearch",
   title: "Elasticsearch",
   rank: 110,
+  hasPartitionedData: true,
   sources: [
     "https://www.elastic.co/docs: Cluster fault detection",
     "https://github.com/elastic/cloud-on-k8s",

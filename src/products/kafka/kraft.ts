@@ -20,6 +20,7 @@ export const KAFKA: BuiltInProfile = {
   name: "kafka",
   title: "Kafka",
   rank: 70,
+  hasPartitionedData: true,
   sources: [
     "https://kafka.apache.org/documentation/: broker.session.timeout.ms, broker.heartbeat.interval.ms, controller.quorum.election.timeout.ms",
     "https://github.com/strimzi/strimzi-kafka-operator: Labels.java",

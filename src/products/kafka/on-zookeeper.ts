@@ -20,6 +20,9 @@ export const KAFKA_ZOOKEEPER: BuiltInProfile = {
   name: "kafka-zookeeper",
   title: "Kafka on ZooKeeper",
   rank: 90,
+  hasPartitionedData: true,
+  // AdminUtils takes turns between brokers.
+  assignsReplicasByMember: true,
   sources: ["https://github.com/apache/kafka: ZK_SESSION_TIMEOUT_MS, before version 4"],
   assumes: "writes wait for all in-sync replicas, in many even partitions",
   procedures: KAFKA_PROCEDURES,

@@ -10,6 +10,7 @@ export const INGESTERS: BuiltInProfile = {
   name: "ingesters",
   title: "Loki or Mimir ingesters",
   rank: 230,
+  hasPartitionedData: true,
   sources: [
     "https://github.com/grafana/mimir: docs/sources/mimir/configure/configure-zone-aware-replication.md",
     "https://github.com/grafana/loki: production/helm/loki",

@@ -8,6 +8,6 @@ export const DESCRIPTION: Description = {
   details: [
     "The new primary waits until a heartbeat to a silent member has failed, which can add 10 s. A crash is therefore quicker to recover from than a silent failure. The default write concern is `majority`, except with an arbiter, where it is 1.",
     "A replica set that spans Kubernetes clusters cannot be described.",
-    "These [settings](../reference/simplifications.md) change the result or qualify it: the write concern, a member's `priority` and `votes`, `writeConcernMajorityJournalDefault`, and a client's `directConnection`.",
+    "These [settings](../simplifications/store-setting.md) change the result or qualify it: the write concern, a member's `priority` and `votes`, `writeConcernMajorityJournalDefault`, and a client's `directConnection`.",
   ],
 };

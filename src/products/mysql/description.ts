@@ -7,6 +7,6 @@ export const DESCRIPTION: Description = {
   names: /mysql|mariadb|innodb/i,
   details: [
     "Its replicas run [without a failover](../reference/application-details.md#replicas-without-a-failover). A cluster in which every member accepts writes is [Galera](galera.md).",
-    "These [settings](../reference/simplifications.md) change the result or qualify it: `innodb_flush_log_at_trx_commit` and `sync_binlog`.",
+    "These [settings](../simplifications/store-setting.md) change the result or qualify it: `innodb_flush_log_at_trx_commit` and `sync_binlog`.",
   ],
 };

@@ -8,6 +8,6 @@ export const DESCRIPTION: Description = {
   details: [
     "Without JetStream any server serves, so no profile applies.",
     "With `podManagementPolicy: OrderedReady`, pods whose probe asks for `/healthz` without `js-server-only` or `js-enabled` can [wait for each other](../reference/application-details.md#members-that-wait-for-each-other) after a restart.",
-    "These [settings](../reference/simplifications.md) change the result or qualify it: the `replicas` of a stream, and `storage: memory`.",
+    "These [settings](../simplifications/store-setting.md) change the result or qualify it: the `replicas` of a stream, and `storage: memory`.",
   ],
 };

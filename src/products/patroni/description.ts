@@ -9,7 +9,7 @@ export const DESCRIPTION: Description = {
     "A primary that is cut off accepts writes until its next renewal of the lock has failed, and loses them. With `failsafe`, it stays while it reaches all listed members. A lost member is listed until its pod is removed, or for `ttl` in etcd. A restore of etcd renews the lock, and with `lockInEtcd` so does an election.",
     "A replica that was more than `maximumLagOnFailover` behind (32Mi in Spilo) when the primary last reached its lock needs a manual promotion.",
     "In synchronous mode, only a recorded standby is promoted automatically, so `promoteAsync` is false by default. Without quorum commit, writes wait `ttl` for a silent standby. The first standby is the nearest replica. Later ones are random, and a former primary comes last.",
-    "These [settings](../reference/simplifications.md) change the result or qualify it: those of [PostgreSQL](postgresql.md), `synchronous_mode_strict` without `synchronous_mode`, `synchronous_node_count`, `pause`, and the tags `nofailover` and `failover_priority`.",
+    "These [settings](../simplifications/store-setting.md) change the result or qualify it: those of [PostgreSQL](postgresql.md), `synchronous_mode_strict` without `synchronous_mode`, `synchronous_node_count`, `pause`, and the tags `nofailover` and `failover_priority`.",
   ],
   sources: [
     "https://github.com/zalando/postgres-operator: pkg/cluster/k8sres.go, pkg/util/config",

@@ -35,6 +35,7 @@ export const PATRONI: BuiltInProfile = {
   name: "patroni",
   title: "Patroni",
   rank: 20,
+  limitsLag: true,
   sources: [
     "https://github.com/patroni/patroni: docs/dynamic_configuration.rst, docs/dcs_failsafe_mode.rst, patroni/dcs/kubernetes.py",
     "https://github.com/zalando/postgres-operator: docs/reference/cluster_manifest.md",

@@ -7,6 +7,6 @@ export const DESCRIPTION: Description = {
   names: /postgres|pgbouncer/i,
   details: [
     "Its replicas run [without a failover](../reference/application-details.md#replicas-without-a-failover). For automatic failover, see [CloudNativePG](cloudnativepg.md), [Patroni](patroni.md) and [repmgr](repmgr.md).",
-    "These [settings](../reference/simplifications.md) change the result or qualify it: `synchronous_standby_names`, `synchronous_commit` (also in a client), `fsync`, `full_page_writes` and `recovery_min_apply_delay`.",
+    "These [settings](../simplifications/store-setting.md) change the result or qualify it: `synchronous_standby_names`, `synchronous_commit` (also in a client), `fsync`, `full_page_writes` and `recovery_min_apply_delay`.",
   ],
 };

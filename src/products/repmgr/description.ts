@@ -7,6 +7,6 @@ export const DESCRIPTION: Description = {
   names: /repmgr/i,
   details: [
     "A standby promotes itself after `reconnect_attempts` times `reconnect_interval`, if it reaches at least half of all nodes. The primary never steps down, so a partition can leave [two writers](../concepts/applications.md#two-writers).",
-    "These [settings](../reference/simplifications.md) change the result or qualify it: those of [PostgreSQL](postgresql.md), `failover=manual`, and a whole repmgr.conf without `failover=automatic`.",
+    "These [settings](../simplifications/store-setting.md) change the result or qualify it: those of [PostgreSQL](postgresql.md), `failover=manual`, and a whole repmgr.conf without `failover=automatic`.",
   ],
 };

@@ -7,6 +7,6 @@ export const DESCRIPTION: Description = {
   names: /zookeeper|pravega/i,
   details: [
     "A follower gives up a silent leader after `syncLimit` times `tickTime`. The promotion time was [measured](../validation/applications.md).",
-    "These [settings](../reference/simplifications.md) change the result or qualify it: `forceSync`, and observers, which do not vote.",
+    "These [settings](../simplifications/store-setting.md) change the result or qualify it: `forceSync`, and observers, which do not vote.",
   ],
 };

@@ -15,6 +15,14 @@ export type BuiltInProfile = Profile & {
   readonly copiesOf?: (store: Store) => number;
   /** Set if each shard has a master of its own, and only the masters vote. Its mechanism must then derive `shards`. */
   readonly hasShardMasters?: true;
+  /** Set if each part of its data is on only a few members, and with the usual number of them is sure to survive the loss of one. */
+  readonly hasPartitionedData?: true;
+  /** Set if it assigns the replicas of partitions to its members in turn, and not to its racks. A larger rack then gets more. */
+  readonly assignsReplicasByMember?: true;
+  /** How long a primary whose pod is deleted waits for its open sessions by default, as a duration. */
+  readonly sessionsWait?: string;
+  /** Set if it refuses to promote a replica that lags by more than the `lagBytesMax` of its lock. */
+  readonly limitsLag?: true;
   /** What it assumes about the settings that clients choose at run time, as a phrase that follows the store's name. */
   readonly assumedLayout?: string;
   /** What its users can change when an outage has a cause that is typical of the product. */

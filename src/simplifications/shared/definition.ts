@@ -76,7 +76,7 @@ export interface SimplificationHelp {
   readonly when: string;
   /** Set if the compiler simulates the certain cases as a fact (scenario/evidence/facts.ts). */
   readonly fact?: { readonly text: string; readonly overriddenBy: readonly string[] };
-  /** Further reasons and limits, a paragraph each. */
+  /** Further reasons and limits, a paragraph each. They follow `when`. */
   readonly details?: readonly string[];
 }
 

@@ -323,7 +323,7 @@ describe("A setting for which the model has a mechanism", () => {
 
 describe("Data that ends with its pod", () => {
   it.each([
-    [[{ name: "d", emptyDir: {} }], undefined],
+    [[{ name: "d", emptyDir: {} }], []],
     [[], ["deletion", "jointRestart", "jointLoss"]],
     [[{ name: "d", emptyDir: { medium: "Memory" } }], ["jointRestart"]],
     [
@@ -331,7 +331,7 @@ describe("Data that ends with its pod", () => {
         { name: "tmp", emptyDir: {} },
         { name: "d", hostPath: { path: "/d" } },
       ],
-      undefined,
+      [],
     ],
   ])("with the volumes %j is lost after %j", (volumes, events) => {
     const pod = { volumes, containers: [{ name: "db", image: "redis:7" }] };

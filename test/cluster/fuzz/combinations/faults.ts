@@ -17,7 +17,12 @@ export function faultOf({ files }: Combination, checkInvariants = CHECKS_INVARIA
     const policy = present(policies[0], "a scenario has a policy");
     const run = simulate(model, policy, 0, { checkInvariants, events: true });
     for (const [name, property] of Object.entries(PROPERTIES)) {
-      const [counterexample] = property(run, model, (changed) => simulate(changed, policy, 0));
+      const [counterexample] = property(
+        run,
+        model,
+        (changed) => simulate(changed, policy, 0),
+        compiled.evidence,
+      );
       if (counterexample !== undefined) return `${name}: ${JSON.stringify(counterexample).slice(0, 200)}`;
     }
     const [unfounded] = unfoundedOutcomes(compiled).violations;

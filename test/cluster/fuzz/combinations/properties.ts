@@ -4,6 +4,7 @@
  * through the scheduler. Each property returns its counterexamples.
  */
 
+import type { EvidenceByName } from "../../../../src/base/evidence.ts";
 import { isDown } from "../../../../src/base/metrics/down.ts";
 import { amountText } from "../../../../src/base/metrics/metric-text.ts";
 import { recoveryIn } from "../../../../src/base/metrics/outage-ends.ts";
@@ -25,7 +26,12 @@ import { intervalsWithoutHost } from "./entry-chains.ts";
 import { LOCKED_NAMESPACE } from "./rejected-pods.ts";
 
 /** `rerun` simulates a changed model with the same policy and random numbers. */
-type Property = (run: Replication, model: Model, rerun: (model: Model) => Replication) => readonly unknown[];
+type Property = (
+  run: Replication,
+  model: Model,
+  rerun: (model: Model) => Replication,
+  evidence?: EvidenceByName,
+) => readonly unknown[];
 
 function metricOf({ metrics }: Replication, name: string, of = "cluster"): number | undefined {
   return metrics.find((one) => one.metric === name && one.of === of)?.value;
@@ -39,7 +45,7 @@ function seriesOf({ series }: Replication, column: string, fromUs = 0): number[]
     : series.rows.slice(Math.ceil(fromUs / series.intervalUs)).map((row) => row[index] ?? 0);
 }
 
-export function summaryOfRun(run: Replication, model: Model): Summary {
+export function summaryOfRun(run: Replication, model: Model, evidence?: EvidenceByName): Summary {
   const { name, seed, warmUpUs, horizonUs } = model;
   const policies = [run.policy];
   const tables = { runs: [run], summary: summarise(policies, [run]).rows, comparison: [], objectives: [] };
@@ -51,7 +57,7 @@ export function summaryOfRun(run: Replication, model: Model): Summary {
     warmUpUs,
     horizonUs,
     replications: 1,
-    trialFacts: trialFactsOf({ model }),
+    trialFacts: trialFactsOf({ model, evidence }),
     ...tables,
   });
 }
@@ -181,16 +187,16 @@ export const PROPERTIES: Readonly<Record<string, Property>> = {
       (kills > 0 && counted("oomKill") === 0) || (evictions > 0 && counted("memoryEviction") === 0);
     return isMissing ? [{ kills, evictions }] : [];
   },
-  "the summary has a headline of one sentence, and no broken value": (run, model) => {
-    const { verdict, findings, causes, incident } = summaryOfRun(run, model);
+  "the summary has a headline of one sentence, and no broken value": (run, model, _rerun, evidence) => {
+    const { verdict, findings, causes, incident } = summaryOfRun(run, model, evidence);
     const texts = [verdict.text, incident, ...findings, ...causes.map(({ sentence }) => sentence)];
     return [
       ...texts.filter((text) => /undefined|NaN|Infinity|\[object|\s[.,]|\s\s|\s-\d/.test(text)),
       ...(/^\S.*\.$/.test(verdict.headline) && !verdict.headline.includes(". ") ? [] : [verdict.headline]),
     ];
   },
-  "each count in a sentence is true of the run": (run, model) => {
-    const { verdict, findings, causes, incident } = summaryOfRun(run, model);
+  "each count in a sentence is true of the run": (run, model, _rerun, evidence) => {
+    const { verdict, findings, causes, incident } = summaryOfRun(run, model, evidence);
     const texts = [verdict.text, incident, ...findings, ...causes.map(({ sentence }) => sentence)];
     return falseCounts(texts, { run, model });
   },
@@ -207,8 +213,13 @@ export const PROPERTIES: Readonly<Record<string, Property>> = {
         period.ongoing === stages.some(({ isOpen }) => isOpen);
       return isRight ? [] : [{ service, period, stages }];
     }),
-  "the stages of the worst run add up to the recovery that the summary states": (run, model) => {
-    const { text = "", stages = [] } = summaryOfRun(run, model).worstRun ?? {};
+  "the stages of the worst run add up to the recovery that the summary states": (
+    run,
+    model,
+    _rerun,
+    evidence,
+  ) => {
+    const { text = "", stages = [] } = summaryOfRun(run, model, evidence).worstRun ?? {};
     const total = amountText(sum(stages.map(({ seconds }) => seconds)), "s");
     return !text.includes(" recovered after ") || text.includes(" not ") || text.endsWith(` ${total}`)
       ? []
