@@ -4,9 +4,11 @@
  * alternatives, and cannot be in one cluster, so each then falls back to a more specific name. A name in a path is weak
  * evidence, so it does not part a workload from its PodDisruptionBudget.
  */
+
 import { posix } from "node:path";
 import { sortTexts } from "../base/units/lists.ts";
 import { workloadKindOf } from "../kube/rules/workload-kinds.ts";
+import { KNOWN_PRODUCTS } from "../products/known-products.ts";
 import { namespaceOf, textAt } from "./deployers/context.ts";
 import { COMMON, valuesFilesIn } from "./discovery/chart-roots.ts";
 import {
@@ -88,7 +90,10 @@ function isWelcome(unit: Unit, others: readonly Unit[]): boolean {
 
 /** Objects of these kinds change what happens to a workload, and are often kept apart from it. */
 export function isCompanionKind(kind: string): boolean {
-  return /^(?:Service|PodDisruptionBudget|HorizontalPodAutoscaler|ScaledObject|PriorityClass)$/.test(kind);
+  return (
+    /^(?:Service|PodDisruptionBudget|HorizontalPodAutoscaler|PriorityClass)$/.test(kind) ||
+    KNOWN_PRODUCTS.operators.some((operator) => operator.isCompanion && operator.kind === kind)
+  );
 }
 
 export function isWorkloadKind(kind: string): boolean {

@@ -10,6 +10,7 @@ export const KEDA_SCALED_OBJECT: Operator = {
   kind: "ScaledObject",
   // It scales the workloads of the other operators.
   rank: 1000,
+  isCompanion: true,
   fields: {
     text: ["containerName metricType"],
     other: ["triggers advanced horizontalPodAutoscalerConfig minReplicaCount maxReplicaCount"],

@@ -23,6 +23,8 @@ export interface Operator {
   readonly assumes?: string;
   /** Whether its pod templates are complete, so that the API server's validation applies to them unchanged. */
   readonly hasFullTemplates?: true;
+  /** Set if it creates no pods but acts on another workload, as an autoscaler does. A repository often keeps the two apart. */
+  readonly isCompanion?: true;
   /** Set if it creates Jobs. Kueue admits these together, whereas the simulation admits each on its own. */
   readonly createsJobs?: true;
   /**
