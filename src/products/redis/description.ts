@@ -4,7 +4,7 @@ export const DESCRIPTION: Description = {
   title: "Redis and Valkey",
   category: "database",
   summary: "Plain replication, Sentinel and cluster mode, also under Spotahome's operator",
-  names: /(?<!azu)redis(?!cover|tribut|patch)|valkey|spotahome/i,
+  names: /(?<!azu)redis(?!cover|tribut|patch|tinct)|valkey|spotahome/i,
   details: [
     "Without Sentinel or cluster mode, its replicas run [without a failover](../reference/application-details.md#replicas-without-a-failover). Under Sentinel, a master that is cut off keeps accepting writes unless `min-replicas-to-write` is set.",
     "These [settings](../simplifications/store-setting.md) change the result or qualify it: `min-replicas-to-write`, persistence, the Sentinel quorum, `replica-priority`, `cluster-replica-no-failover`, and a client that does not ask Sentinel.",
