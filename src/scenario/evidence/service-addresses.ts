@@ -4,7 +4,7 @@
  * If a scenario does not say how users reach the nodes, any node would do. In reality they need one that announces the
  * address of their Service, or of its ingress controller. Each distinct set of such nodes becomes a `vrrp` or `bgp` entry
  * point, which the users of the other Services bypass. Whatever is possible but not simulated, such as a second pool that the
- * Service could get, becomes a hidden dependency.
+ * Service could get, is evidence of `serviceAddress`.
  *
  * For example, an L2Advertisement selects the two nodes of centre a. The scenario is compiled as if it listed a `vrrp` entry
  * point on them, so no request enters while that centre is down.
