@@ -6,9 +6,9 @@
 
 import { present } from "../base/assert.ts";
 import type { CompactRun } from "../base/metrics/replication.ts";
+import { turnsOf } from "../cluster/horizon/failure-turns.ts";
 import type { Version } from "../experiments/input/derived-scenario.ts";
 import { heldRun } from "../experiments/runner/runs.ts";
-import { turnsOf } from "../outages/failure-turns.ts";
 import type { FailureOutcome } from "../outages/types.ts";
 import { type CertainFail, failingMiss } from "./challenge/certain-fail.ts";
 import { missesIn } from "./challenge/misses.ts";

@@ -14,10 +14,10 @@ import {
 import { METRICS } from "../base/metrics/metric-table.ts";
 import { isDeepEqual } from "../base/units/plain-data.ts";
 import { formatDuration, type Micros } from "../base/units/time.ts";
+import { BEFORE_FAILURE_US, settlingUs } from "../cluster/horizon/settling.ts";
 import type { Model } from "../cluster/model/model.ts";
 import { withFields } from "../experiments/input/derived-scenario.ts";
 import { compileAndValidate, type OpenedScenario } from "../experiments/input/open-scenario.ts";
-import { BEFORE_FAILURE_US, settlingUs } from "../outages/settling.ts";
 import { SURVIVALS, type Survival } from "../outages/survivals.ts";
 import type { Counts } from "../placement/pools/counts.ts";
 import { classifyFailure } from "../scenario/failure-classes.ts";

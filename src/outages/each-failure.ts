@@ -10,6 +10,7 @@ import { durationText } from "../base/units/duration-text.ts";
 import { sortTexts } from "../base/units/lists.ts";
 import { HOUR, type Micros } from "../base/units/time.ts";
 import { lastRepairUs } from "../cluster/failures/failure-times.ts";
+import { BEFORE_FAILURE_US, settlingUs, withoutRunbooks } from "../cluster/horizon/settling.ts";
 import { type FailureModel, statedDuration } from "../cluster/model/failures.ts";
 import type { Model, ScenarioModel } from "../cluster/model/model.ts";
 import { type Simulated, simulatedUntil } from "../cluster/simulate.ts";
@@ -21,13 +22,12 @@ import { deliverSignals } from "../experiments/runner/pool.ts";
 import { registryFor } from "../experiments/runner/simulate-cluster.ts";
 import { publishedRates, withRates } from "../scenario/compile/failures.ts";
 import { classifyFailure } from "../scenario/failure-classes.ts";
+import { unfencedReturnsIn } from "../simplifications/shared/unfenced-returns.ts";
 import { type NodesBeforeFailure, stateOf } from "./equivalent-machines.ts";
 import { placementOf, type RunBeforeFailure } from "./selected-machines.ts";
-import { BEFORE_FAILURE_US, settlingUs, withoutRunbooks } from "./settling.ts";
 import { failuresBeforeReturningSteps } from "./slow-runbooks.ts";
 import { type Rates, type StandardFailure, standardFailures } from "./standard-failures.ts";
 import type { Survival } from "./survivals.ts";
-import { unfencedReturnsIn } from "./unfenced-returns.ts";
 import { waysBackIn } from "./way-back.ts";
 
 /** With more different failures, only a selection of the nodes and racks is tried. */

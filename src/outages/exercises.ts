@@ -8,6 +8,7 @@ import type { Micros } from "../base/units/time.ts";
 import type { Variate } from "../base/units/variate.ts";
 import { listText } from "../base/words.ts";
 import { nodesOf } from "../cluster/failures/failure-targets.ts";
+import { settlingUs } from "../cluster/horizon/settling.ts";
 import type { FailureModel } from "../cluster/model/failures.ts";
 import type { ActorModel } from "../cluster/model/manual-actions.ts";
 import type { Model } from "../cluster/model/model.ts";
@@ -15,7 +16,6 @@ import { mean } from "../engine/variates.ts";
 import { BadInput } from "../experiments/input/bad-input.ts";
 import { classifyFailure } from "../scenario/failure-classes.ts";
 import { injectionUs } from "./each-failure.ts";
-import { settlingUs } from "./settling.ts";
 import { standardFailures } from "./standard-failures.ts";
 
 export interface Exercise {

@@ -1,10 +1,10 @@
 /** Finds the kinds of failure that a scenario has in one place, and that could as well occur in another. */
 import { hasTrait } from "../base/failures/failure-kinds.ts";
 import type { FailureTarget } from "../base/failures/targets.ts";
+import { longestUs } from "../cluster/horizon/settling.ts";
 import type { FailureModel } from "../cluster/model/failures.ts";
 import type { Model } from "../cluster/model/model.ts";
 import { gracePeriodsOf } from "../cluster/results/grace-periods.ts";
-import { longestUs } from "./settling.ts";
 import type { Survival } from "./survivals.ts";
 
 export interface LossKind {

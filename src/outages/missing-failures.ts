@@ -15,6 +15,7 @@ import type { FailureTarget } from "../base/failures/targets.ts";
 import { type Micros, SECOND } from "../base/units/time.ts";
 import { listText } from "../base/words.ts";
 import { nodesOf } from "../cluster/failures/failure-targets.ts";
+import { settlingUs, withoutRunbooks } from "../cluster/horizon/settling.ts";
 import { type FailureModel, statedDuration } from "../cluster/model/failures.ts";
 import type { Model } from "../cluster/model/model.ts";
 import { mean } from "../engine/variates.ts";
@@ -25,7 +26,6 @@ import { classifyFailure } from "../scenario/failure-classes.ts";
 import type { Objective } from "../scenario/objectives.ts";
 import type { Topology } from "../topology/topology.ts";
 import { drainsLike, failuresToTry, fittingHorizonUs, injectionUs, keyOf } from "./each-failure.ts";
-import { settlingUs, withoutRunbooks } from "./settling.ts";
 import { standardFailures } from "./standard-failures.ts";
 
 /** `recompile` compiles the scenario again with another horizon. */

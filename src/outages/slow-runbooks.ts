@@ -12,11 +12,11 @@ import { type InjectedFailure, isOfStep } from "../base/metrics/replication.ts";
 import type { RunbookRun } from "../base/metrics/runbooks.ts";
 import { isStep } from "../base/step-kinds.ts";
 import { MINUTE, type Micros } from "../base/units/time.ts";
+import { longestUs } from "../cluster/horizon/settling.ts";
 import { statedDuration } from "../cluster/model/failures.ts";
 import type { ActorModel, ActorStep } from "../cluster/model/manual-actions.ts";
 import type { Model } from "../cluster/model/model.ts";
 import type { OutageRun } from "./recovery-time.ts";
-import { longestUs } from "./settling.ts";
 import type { TrialFacts } from "./trial-facts.ts";
 import type { UntriedWayBack } from "./way-back.ts";
 

@@ -11,6 +11,7 @@ import { isStep } from "../base/step-kinds.ts";
 import { type Micros, SECOND } from "../base/units/time.ts";
 import { storeRulesOf } from "../cluster/applications/rules/places.ts";
 import { repairOf } from "../cluster/failures/node-repairs.ts";
+import { getsHelp, settlingUs, withoutRunbooks } from "../cluster/horizon/settling.ts";
 import { clusterOfNode } from "../cluster/model/clusters.ts";
 import { cachesOf } from "../cluster/model/data.ts";
 import type { FailureModel } from "../cluster/model/failures.ts";
@@ -33,10 +34,9 @@ import {
   type SimplificationFacts,
   simplificationFactsOf,
 } from "../simplifications/lists/evidence.ts";
-import { getsHelp, settlingUs, withoutRunbooks } from "./settling.ts";
+import { type UnfencedReturn, unfencedReturnsIn } from "../simplifications/shared/unfenced-returns.ts";
 import { type RunbookTimes, runbookTimesIn } from "./slow-runbooks.ts";
 import type { MachinesTried } from "./types.ts";
-import { type UnfencedReturn, unfencedReturnsIn } from "./unfenced-returns.ts";
 import { type WayBackFacts, waysBackIn } from "./way-back.ts";
 
 export interface TrialFacts {

@@ -2,12 +2,12 @@ import type { Evidence } from "../base/evidence.ts";
 import { formatDuration } from "../base/units/time.ts";
 import { listText } from "../base/words.ts";
 import { lastRepairUs } from "../cluster/failures/failure-times.ts";
+import { settlingUs } from "../cluster/horizon/settling.ts";
 import { writtenHorizonUs } from "../cluster/model/run-length.ts";
-import { settlingUs } from "../outages/settling.ts";
-import { staysUnfenced, type UnfencedReturn, unfencedReturnsIn } from "../outages/unfenced-returns.ts";
 import { durationUs } from "../scenario/scalars.ts";
 import type { DoubtReading, ReadingSources, Simplification } from "./shared/definition.ts";
 import { LOST_WRITES, REQUESTS } from "./shared/metrics.ts";
+import { staysUnfenced, type UnfencedReturn, unfencedReturnsIn } from "./shared/unfenced-returns.ts";
 
 /** It is enough for the nodes to boot, for etcd and the stores to elect their leaders, and for users to find them. */
 const LATE_LINKS = "20m";

@@ -144,15 +144,8 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     // The compiler asks each simplification for its evidence.
     "simplifications/lists",
   ],
-  "scenario/init": [...MODEL, "scenario", "outages/settling.ts"],
-  // These files of `outages` read only the model, so they close no cycle when the modules load.
-  simplifications: [
-    ...MODEL,
-    "scenario",
-    "outages/settling.ts",
-    "outages/failure-turns.ts",
-    "outages/unfenced-returns.ts",
-  ],
+  "scenario/init": [...MODEL, "scenario"],
+  simplifications: [...MODEL, "scenario"],
   ...Object.fromEntries(
     ANALYSES.map((folder, index) => [
       folder,
@@ -171,7 +164,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   outages: [
     ...MODEL,
     "scenario",
-    "simplifications/lists",
+    "simplifications",
     "experiments",
     "placement/cluster.ts",
     "placement/small-losses.ts",
@@ -231,7 +224,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "scenario/applications/settings/row.ts",
     "scenario/applications/settings/table.ts",
     "simplifications",
-    "outages/failure-turns.ts",
+    "cluster/horizon/failure-turns.ts",
     "cluster/results/skew.ts",
     "assessment/choice/policies/planned-results.ts",
     "outages/loss-screening.ts",

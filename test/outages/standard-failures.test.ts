@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { FailureTarget } from "../../src/base/failures/targets.ts";
+import { getsHelp, settlingUs } from "../../src/cluster/horizon/settling.ts";
 import type { Model } from "../../src/cluster/model/model.ts";
 import type { Node } from "../../src/kube/api/nodes.ts";
 import {
@@ -8,7 +9,6 @@ import {
   type NodesBeforeFailure,
   nodeKinds,
 } from "../../src/outages/equivalent-machines.ts";
-import { getsHelp, settlingUs } from "../../src/outages/settling.ts";
 import { standardFailures } from "../../src/outages/standard-failures.ts";
 import { lossesOf } from "../../src/outages/survivals.ts";
 import { trialFactsOf } from "../../src/outages/trial-facts.ts";

@@ -7,9 +7,13 @@ import type { OutageRun } from "../../src/outages/recovery-time.ts";
 import { runbookTimesIn, untriedLateSteps } from "../../src/outages/slow-runbooks.ts";
 import type { TrialFacts } from "../../src/outages/trial-facts.ts";
 import type { FailureOutcome } from "../../src/outages/types.ts";
-import { staysUnfenced, unfencedReturnsIn, untriedReturns } from "../../src/outages/unfenced-returns.ts";
 import { untriedWaysBack, type WayBackFacts, waysBackIn } from "../../src/outages/way-back.ts";
 import { wayBackRemedy } from "../../src/report/disaster-text.ts";
+import {
+  staysUnfenced,
+  unfencedReturnsIn,
+  untriedReturns,
+} from "../../src/simplifications/shared/unfenced-returns.ts";
 import { openedOf } from "../assessment/challenge/support.ts";
 import { CITY_LOST, SCALE_STANDBY, twoSites } from "../cluster/manual-actions/runbook-support.ts";
 import {

@@ -3,8 +3,8 @@ import { expect, it } from "vitest";
 import { operatorId } from "../../src/kube/read/operators/operator.ts";
 import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 import { EDITS_BY_PRODUCT } from "../../src/products/lists/edits.ts";
+import { editsOf, REPLICATED_FORMS } from "../../src/remedies/fixes/products.ts";
 import type { Store } from "../../src/remedies/fixes/store.ts";
-import { editsOf, REPLICATED_FORMS } from "../../src/remedies/fixes/stores/products.ts";
 import { BUILT_IN_PROFILES } from "../../src/scenario/applications/registry.ts";
 
 const PRODUCTS = Object.values(EDITS_BY_PRODUCT);

@@ -11,10 +11,10 @@
 
 import { range } from "d3-array";
 import type { CompactRun } from "../../base/metrics/replication.ts";
+import { turnCountOf, turnsOf } from "../../cluster/horizon/failure-turns.ts";
 import type { FailureModel } from "../../cluster/model/failures.ts";
 import type { Version } from "../../experiments/input/derived-scenario.ts";
 import { concurrently } from "../../experiments/runner/concurrency.ts";
-import { turnCountOf, turnsOf } from "../../outages/failure-turns.ts";
 import { REQUIREMENTS } from "../../outages/types.ts";
 import type { Objective } from "../../scenario/objectives.ts";
 import { isMissed } from "../judgement/judge.ts";

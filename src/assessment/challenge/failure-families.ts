@@ -13,10 +13,10 @@
 import type { FailureTarget } from "../../base/failures/targets.ts";
 import { parseSubject } from "../../base/metrics/subject.ts";
 import { listText } from "../../base/words.ts";
+import { overlapping } from "../../cluster/horizon/failure-turns.ts";
 import type { FailureModel } from "../../cluster/model/failures.ts";
 import { failuresWith } from "../../cluster/model/failures.ts";
 import type { Model } from "../../cluster/model/model.ts";
-import { overlapping } from "../../outages/failure-turns.ts";
 import type { PodLayout } from "../../placement/sampling/placer.ts";
 import type { FailureInput } from "../../scenario/schema/failures.ts";
 import { type FailedPlace, isPlain, placesOf, placesTakenBy } from "./failed-places.ts";

@@ -8,13 +8,13 @@
 import { present } from "../../base/assert.ts";
 import { partsOfName, standardName } from "../../base/failures/occurrence-names.ts";
 import { isDeepEqual } from "../../base/units/plain-data.ts";
+import { turnCountOf, turnsOf } from "../../cluster/horizon/failure-turns.ts";
+import { BEFORE_FAILURE_US, settlingUs } from "../../cluster/horizon/settling.ts";
 import type { FailureModel } from "../../cluster/model/failures.ts";
 import { failuresWith } from "../../cluster/model/failures.ts";
 import type { Model, ScenarioModel } from "../../cluster/model/model.ts";
 import { failuresToTry } from "../../outages/each-failure.ts";
-import { turnCountOf, turnsOf } from "../../outages/failure-turns.ts";
 import { type LossKind, survivalOf } from "../../outages/loss-kinds.ts";
-import { BEFORE_FAILURE_US, settlingUs } from "../../outages/settling.ts";
 
 export interface MovedFailures {
   readonly compiled: ScenarioModel;

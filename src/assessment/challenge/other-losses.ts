@@ -9,6 +9,7 @@
 
 import { present } from "../../base/assert.ts";
 import type { CompactRun } from "../../base/metrics/replication.ts";
+import { turnsOf } from "../../cluster/horizon/failure-turns.ts";
 import type { Model, ScenarioModel } from "../../cluster/model/model.ts";
 import type { Version } from "../../experiments/input/derived-scenario.ts";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.ts";
@@ -17,7 +18,6 @@ import { scenarioPlan } from "../../experiments/runner/experiment.ts";
 import { runPlan } from "../../experiments/runner/runner.ts";
 import { heldRun, planRuns } from "../../experiments/runner/runs.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
-import { turnsOf } from "../../outages/failure-turns.ts";
 import type { LossKind } from "../../outages/loss-kinds.ts";
 import type { LossTrial, LostPods } from "../choice/loss-trials.ts";
 import { versionResults } from "../version-results.ts";

@@ -9,11 +9,11 @@
 import type { ClusterState } from "../../base/metrics/cluster-state.ts";
 import { isStep } from "../../base/step-kinds.ts";
 import type { Micros } from "../../base/units/time.ts";
+import { firstFailureUs, turnsOf } from "../../cluster/horizon/failure-turns.ts";
 import type { FailureModel } from "../../cluster/model/failures.ts";
 import { failuresWith } from "../../cluster/model/failures.ts";
 import type { ActorStep } from "../../cluster/model/manual-actions.ts";
 import type { Version } from "../../experiments/input/derived-scenario.ts";
-import { firstFailureUs, turnsOf } from "../../outages/failure-turns.ts";
 import { trialFactsOf } from "../../outages/trial-facts.ts";
 import { classifyFailure } from "../../scenario/failure-classes.ts";
 import type { ScenarioSpec } from "../../scenario/schema/scenario.ts";

@@ -11,13 +11,13 @@ import type { FailureTarget } from "../../base/failures/targets.ts";
 import { placeText } from "../../base/topology-terms.ts";
 import type { Micros } from "../../base/units/time.ts";
 import { nodesOf } from "../../cluster/failures/failure-targets.ts";
+import { firstFailureUs, turnsOf } from "../../cluster/horizon/failure-turns.ts";
 import { clustersOf } from "../../cluster/model/clusters.ts";
 import type { FailureModel } from "../../cluster/model/failures.ts";
 import type { ActorModel, ActorStep } from "../../cluster/model/manual-actions.ts";
 import type { Model } from "../../cluster/model/model.ts";
 import type { Version } from "../../experiments/input/derived-scenario.ts";
 import { LABEL_HOSTNAME } from "../../kube/api/well-known.ts";
-import { firstFailureUs, turnsOf } from "../../outages/failure-turns.ts";
 import { type FailureFamily, failureFamilies } from "./failure-families.ts";
 import type { Division } from "./places.ts";
 

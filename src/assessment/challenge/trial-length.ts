@@ -5,11 +5,11 @@
  * final once the cluster is at rest. Any other metric, such as a mean success rate, reads the whole run.
  */
 
+import { settlingUs, withoutRunbooks } from "../../cluster/horizon/settling.ts";
 import type { Model, SettlingTimes } from "../../cluster/model/model.ts";
 import { staysAtRest } from "../../cluster/model/stays-at-rest.ts";
 import type { Version } from "../../experiments/input/derived-scenario.ts";
 import { DATA_METRICS } from "../../experiments/runner/objectives.ts";
-import { settlingUs, withoutRunbooks } from "../../outages/settling.ts";
 
 /** A trial that misses is repeated at its full length, so an end that saves less than this fraction of it is no gain. */
 const SAVING_MIN = 0.25;

@@ -3,9 +3,9 @@
  * are compared with that: a doubt is blamed only for a miss that the scenario does not have anyway.
  */
 
+import { turnsOf } from "../../cluster/horizon/failure-turns.ts";
 import type { FailureModel } from "../../cluster/model/failures.ts";
 import { concurrently } from "../../experiments/runner/concurrency.ts";
-import { turnsOf } from "../../outages/failure-turns.ts";
 import { isOnEveryRun, missesIn } from "../challenge/misses.ts";
 import { type Challenge, decidingMisses, type SubjectMiss } from "../challenge/risks.ts";
 import type { Reliance } from "../judgement/reliances.ts";

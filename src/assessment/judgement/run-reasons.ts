@@ -23,8 +23,8 @@ import {
 import { untriedLateSteps } from "../../outages/slow-runbooks.ts";
 import type { TrialFacts } from "../../outages/trial-facts.ts";
 import type { MeasuredFailure, MeasuredRow, QuorumOutcome, StoreOutcome } from "../../outages/types.ts";
-import { untriedReturns } from "../../outages/unfenced-returns.ts";
 import { untriedWaysBack } from "../../outages/way-back.ts";
+import { untriedReturns } from "../../simplifications/shared/unfenced-returns.ts";
 import { brokenRulesIn } from "./isolation.ts";
 import type { Reason } from "./reasons.ts";
 import { reliancesIn } from "./reliances.ts";

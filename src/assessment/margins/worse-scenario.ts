@@ -9,12 +9,12 @@
 import { present } from "../../base/assert.ts";
 import { sumOf } from "../../base/units/lists.ts";
 import type { Micros } from "../../base/units/time.ts";
+import { longestUs, settlingUs, withoutRunbooks } from "../../cluster/horizon/settling.ts";
 import type { Model, ScenarioModel } from "../../cluster/model/model.ts";
 import { BadInput, stopOnErrors } from "../../experiments/input/bad-input.ts";
 import { compileOpened, type OpenedScenario } from "../../experiments/input/open-scenario.ts";
 import type { ExperimentInputOptions } from "../../experiments/input/options.ts";
 import { Problems } from "../../kube/read/problems.ts";
-import { longestUs, settlingUs, withoutRunbooks } from "../../outages/settling.ts";
 import type { ScenarioSpec } from "../../scenario/schema/scenario.ts";
 import type { MarginInputRow } from "./inputs/row.ts";
 

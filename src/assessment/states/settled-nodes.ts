@@ -8,9 +8,9 @@
 
 import type { PodRow } from "../../base/metrics/replication.ts";
 import type { Micros } from "../../base/units/time.ts";
+import { settlingUs } from "../../cluster/horizon/settling.ts";
 import { clustersOf } from "../../cluster/model/clusters.ts";
 import type { Model } from "../../cluster/model/model.ts";
-import { settlingUs } from "../../outages/settling.ts";
 import type { NodePoolCount } from "../../scenario/compile/topology.ts";
 import { withPoolCount, withPools } from "../../scenario/pool-counts.ts";
 import { fullReference } from "../../scenario/scalars.ts";

@@ -12,6 +12,7 @@
 
 import { present } from "../../base/assert.ts";
 import type { Micros } from "../../base/units/time.ts";
+import { longestUs, settlingUs } from "../../cluster/horizon/settling.ts";
 import type { FailureModel } from "../../cluster/model/failures.ts";
 import type { Model, ScenarioModel } from "../../cluster/model/model.ts";
 import { BadInput } from "../../experiments/input/bad-input.ts";
@@ -24,7 +25,6 @@ import { runPlan } from "../../experiments/runner/runner.ts";
 import { planRuns } from "../../experiments/runner/runs.ts";
 import { type SummaryRow, summarise } from "../../experiments/statistics/summary.ts";
 import { Problems } from "../../kube/read/problems.ts";
-import { longestUs, settlingUs } from "../../outages/settling.ts";
 import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.ts";
 import type { Objective } from "../../scenario/objectives.ts";
 import { withDerivedScenario } from "../../scenario/scenario.ts";

@@ -2,8 +2,8 @@
 import type { Trial } from "../../base/check/result.ts";
 import { qualifiedName } from "../../base/metrics/subject.ts";
 import { formatDuration, MINUTE } from "../../base/units/time.ts";
+import { settlingUs } from "../../cluster/horizon/settling.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
-import { settlingUs } from "../../outages/settling.ts";
 import { mergedFields } from "../../scenario/init/part.ts";
 import type { LongLivedClients } from "../long-lived-clients.ts";
 import type { StartingPlacement } from "./placement.ts";

@@ -3,7 +3,7 @@ import { DAY, HOUR, MINUTE, type Micros, SECOND } from "../../base/units/time.ts
 import type { ApplicationModel } from "../../cluster/applications/rules/model.ts";
 import type { Field } from "../../kube/read/field.ts";
 import type { Mapping } from "../../kube/read/operators/manifest.ts";
-import type { CopySetting } from "../../remedies/fixes/stores/product-edits.ts";
+import type { CopySetting } from "../../remedies/fixes/product-edits.ts";
 import { type Edit, keyOfManifest, type WrittenObject } from "../../remedies/manifests/edits.ts";
 import type { FixTarget } from "../../remedies/manifests/targets.ts";
 import { itemsAt, setMembers } from "../../remedies/workloads/remedy.ts";

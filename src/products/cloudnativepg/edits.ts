@@ -3,14 +3,14 @@ import { mappingAt } from "../../base/units/plain-data.ts";
 import { SECOND } from "../../base/units/time.ts";
 import { LABEL_ZONE } from "../../kube/api/well-known.ts";
 import { operatorId } from "../../kube/read/operators/operator.ts";
-import { resourceOf, type Store } from "../../remedies/fixes/store.ts";
-import { SHORTER_TIMERS } from "../../remedies/fixes/stores/detection.ts";
 import type {
   ProductEdits,
   Replication,
   ReplicationChange,
   SettingChange,
-} from "../../remedies/fixes/stores/product-edits.ts";
+} from "../../remedies/fixes/product-edits.ts";
+import { resourceOf, type Store } from "../../remedies/fixes/store.ts";
+import { SHORTER_TIMERS } from "../../remedies/fixes/stores/detection.ts";
 import type { Edit, WrittenObject } from "../../remedies/manifests/edits.ts";
 import { setMembers } from "../../remedies/workloads/remedy.ts";
 import { durationUs } from "../../scenario/scalars.ts";

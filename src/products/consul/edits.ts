@@ -1,6 +1,7 @@
 /** How the fixes change the Raft timers of Consul, which Vault shares. */
+
+import type { ProductEdits, StoreEdits } from "../../remedies/fixes/product-edits.ts";
 import { shorterDetection } from "../../remedies/fixes/stores/detection.ts";
-import type { ProductEdits, StoreEdits } from "../../remedies/fixes/stores/product-edits.ts";
 
 export const EDITS: ProductEdits = { profiles: { consul: raftMultiplierEdits("Consul") } };
 

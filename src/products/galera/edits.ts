@@ -1,5 +1,5 @@
 /** A single MySQL or MariaDB server is replicated with Galera, because MySQL's own replication has no automatic failover. */
-import type { ProductEdits } from "../../remedies/fixes/stores/product-edits.ts";
+import type { ProductEdits } from "../../remedies/fixes/product-edits.ts";
 
 export const EDITS: ProductEdits = {
   replicatedForm: {

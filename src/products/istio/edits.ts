@@ -4,7 +4,7 @@ import { SECOND } from "../../base/units/time.ts";
 import { writtenObjects } from "../../remedies/fixes/entry-settings.ts";
 import type { EditedFiles } from "../../remedies/fixes/files.ts";
 import type { Change } from "../../remedies/fixes/fix.ts";
-import type { ProductEdits } from "../../remedies/fixes/stores/product-edits.ts";
+import type { ProductEdits } from "../../remedies/fixes/product-edits.ts";
 import { setMembers } from "../../remedies/workloads/remedy.ts";
 import { timerUs } from "../../scenario/evidence/manifests.ts";
 

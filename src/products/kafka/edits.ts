@@ -1,5 +1,5 @@
 /** How the fixes change the settings of Kafka's producers. */
-import type { ProductEdits, StoreEdits } from "../../remedies/fixes/stores/product-edits.ts";
+import type { ProductEdits, StoreEdits } from "../../remedies/fixes/product-edits.ts";
 
 const BROKERS: StoreEdits = {
   acknowledgement: { setting: "acks", pattern: "acks", weak: /^[01]$/, strong: "all" },

@@ -1,7 +1,7 @@
 import { valueAt } from "../../base/units/plain-data.ts";
 import { writtenObjects } from "../../remedies/fixes/entry-settings.ts";
 import type { EditedFiles } from "../../remedies/fixes/files.ts";
-import type { ProductEdits } from "../../remedies/fixes/stores/product-edits.ts";
+import type { ProductEdits } from "../../remedies/fixes/product-edits.ts";
 import { type Edit, keyOfManifest } from "../../remedies/manifests/edits.ts";
 import { setMembers } from "../../remedies/workloads/remedy.ts";
 

@@ -1,8 +1,8 @@
 /** How the fixes change the settings of MongoDB, of its clients and of the Community Operator's resource. */
 import { valueAt } from "../../base/units/plain-data.ts";
 import { operatorId } from "../../kube/read/operators/operator.ts";
+import type { ProductEdits, SettingChange } from "../../remedies/fixes/product-edits.ts";
 import { resourceOf, type Store } from "../../remedies/fixes/store.ts";
-import type { ProductEdits, SettingChange } from "../../remedies/fixes/stores/product-edits.ts";
 import { setMembers } from "../../remedies/workloads/remedy.ts";
 import { MONGODB_COMMUNITY } from "./community-operator.ts";
 

@@ -1,5 +1,5 @@
 /** How the fixes change the settings of MySQL's own replication. */
-import type { ProductEdits } from "../../remedies/fixes/stores/product-edits.ts";
+import type { ProductEdits } from "../../remedies/fixes/product-edits.ts";
 
 export const EDITS: ProductEdits = {
   profiles: {

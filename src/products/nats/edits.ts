@@ -1,5 +1,5 @@
 /** What the fixes cannot change in NATS. */
-import type { ProductEdits } from "../../remedies/fixes/stores/product-edits.ts";
+import type { ProductEdits } from "../../remedies/fixes/product-edits.ts";
 
 export const EDITS: ProductEdits = {
   profiles: {

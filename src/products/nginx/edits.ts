@@ -1,4 +1,4 @@
-import type { ProductEdits } from "../../remedies/fixes/stores/product-edits.ts";
+import type { ProductEdits } from "../../remedies/fixes/product-edits.ts";
 
 export const EDITS: ProductEdits = {
   traffic: {

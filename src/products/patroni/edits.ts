@@ -2,14 +2,14 @@
 import { present } from "../../base/assert.ts";
 import { SECOND } from "../../base/units/time.ts";
 import { mean } from "../../engine/variates.ts";
-import type { Store } from "../../remedies/fixes/store.ts";
-import { DETECTION_FACTOR, SHORTER_TIMERS, shorterDetection } from "../../remedies/fixes/stores/detection.ts";
 import type {
   ProductEdits,
   Replication,
   ReplicationChange,
   SettingChange,
-} from "../../remedies/fixes/stores/product-edits.ts";
+} from "../../remedies/fixes/product-edits.ts";
+import type { Store } from "../../remedies/fixes/store.ts";
+import { DETECTION_FACTOR, SHORTER_TIMERS, shorterDetection } from "../../remedies/fixes/stores/detection.ts";
 import type { Edit } from "../../remedies/manifests/edits.ts";
 import { durationUs } from "../../scenario/scalars.ts";
 import { SYNCHRONOUS_COMMIT } from "../postgresql/edits.ts";

@@ -1,13 +1,13 @@
 /** How the fixes change the settings of PostgreSQL itself. */
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
-import { withVariables } from "../../remedies/fixes/setting-text.ts";
-import type { Store } from "../../remedies/fixes/store.ts";
 import type {
   Acknowledgement,
   ProductEdits,
   Replication,
   ReplicationChange,
-} from "../../remedies/fixes/stores/product-edits.ts";
+} from "../../remedies/fixes/product-edits.ts";
+import { withVariables } from "../../remedies/fixes/setting-text.ts";
+import type { Store } from "../../remedies/fixes/store.ts";
 
 export const SYNCHRONOUS_COMMIT: Acknowledgement = {
   setting: "synchronous_commit",

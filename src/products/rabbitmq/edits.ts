@@ -1,5 +1,5 @@
 /** How the fixes replicate the queues of RabbitMQ, and a single node. */
-import type { ProductEdits } from "../../remedies/fixes/stores/product-edits.ts";
+import type { ProductEdits } from "../../remedies/fixes/product-edits.ts";
 
 export const EDITS: ProductEdits = {
   corrections: [

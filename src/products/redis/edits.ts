@@ -1,8 +1,9 @@
 /** How the fixes change the settings of Redis and Valkey with Sentinel. */
+
+import type { ProductEdits, SettingChange } from "../../remedies/fixes/product-edits.ts";
 import { rewritten, values, withVariables } from "../../remedies/fixes/setting-text.ts";
 import type { Store } from "../../remedies/fixes/store.ts";
 import { DETECTION_FACTOR, shorterDetection } from "../../remedies/fixes/stores/detection.ts";
-import type { ProductEdits, SettingChange } from "../../remedies/fixes/stores/product-edits.ts";
 
 export const MIN_REPLICAS = "min_(?:replicas|slaves)_to_write";
 

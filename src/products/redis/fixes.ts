@@ -2,9 +2,9 @@
 import { quorumOf } from "../../cluster/applications/rules/model.ts";
 import { majorityOf } from "../../cluster/applications/rules/quorum.ts";
 import { defineFixes, RANK } from "../../remedies/fixes/fix.ts";
+import type { SettingChange } from "../../remedies/fixes/product-edits.ts";
 import { rewritten, values } from "../../remedies/fixes/setting-text.ts";
 import type { Store } from "../../remedies/fixes/store.ts";
-import type { SettingChange } from "../../remedies/fixes/stores/product-edits.ts";
 import { ofStore } from "../../remedies/fixes/stores/proposal.ts";
 import { MIN_REPLICAS } from "./edits.ts";
 

@@ -1,5 +1,5 @@
 /** How the fixes change Vault's seal, and the Raft timers of its integrated storage, which are the same as Consul's. */
-import type { ProductEdits } from "../../remedies/fixes/stores/product-edits.ts";
+import type { ProductEdits } from "../../remedies/fixes/product-edits.ts";
 import { raftMultiplierEdits } from "../consul/edits.ts";
 
 export const EDITS: ProductEdits = {

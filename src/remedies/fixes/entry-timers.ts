@@ -23,7 +23,7 @@ import { itemsAt, setMembers } from "../workloads/remedy.ts";
 import { annotate, annotationsOf, cloudFront, statedEntry, writtenObjects } from "./entry-settings.ts";
 import type { EditedFiles } from "./files.ts";
 import { type Change, defineFixes, eachOf, type Proposal, RANK, type Situation } from "./fix.ts";
-import { TRAFFIC_EDITS } from "./stores/products.ts";
+import { TRAFFIC_EDITS } from "./products.ts";
 
 type Check = Partial<Record<"every" | "timeout" | "failures", number>>;
 

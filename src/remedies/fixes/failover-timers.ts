@@ -1,9 +1,9 @@
 /** The fixes that make the members of a store notice a lost primary sooner. */
 import { mean } from "../../engine/variates.ts";
 import { defineFixes, eachOf, type Proposal, RANK } from "./fix.ts";
+import { editsOf } from "./products.ts";
 import { storeIn } from "./store.ts";
 import { shorterDetection } from "./stores/detection.ts";
-import { editsOf } from "./stores/products.ts";
 import { ofStore } from "./stores/proposal.ts";
 
 const FASTER_FAILOVER = eachOf(

@@ -3,8 +3,8 @@ import { setMembers } from "../workloads/remedy.ts";
 import { REPLACE_ARBITER } from "./arbiter.ts";
 import { defineFixes, eachOf, type Proposal, RANK, type Situation } from "./fix.ts";
 import { updateSteps, withManualSteps } from "./manual-steps.ts";
+import { editsOf } from "./products.ts";
 import { changeTo } from "./store.ts";
-import { editsOf } from "./stores/products.ts";
 import { ofStore } from "./stores/proposal.ts";
 
 const FAILSAFE = eachOf(

@@ -4,9 +4,9 @@ import { subjectOf } from "../../kube/rules/workload-kinds.ts";
 import { synchronousCopies } from "./data.ts";
 import { defineFixes, eachOf, type Proposal, RANK } from "./fix.ts";
 import { placedMode } from "./placed-stores.ts";
+import type { Replication, ReplicationChange } from "./product-edits.ts";
+import { editsOf, editsOfResource } from "./products.ts";
 import { rewritten, rewrittenFields, values } from "./setting-text.ts";
-import type { Replication, ReplicationChange } from "./stores/product-edits.ts";
-import { editsOf, editsOfResource } from "./stores/products.ts";
 import { ofStore } from "./stores/proposal.ts";
 
 const COSTS: Readonly<Record<Replication["mode"], string>> = {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { failureFamilies } from "../../../src/assessment/challenge/failure-families.ts";
+import { overlapping, turnsOf } from "../../../src/cluster/horizon/failure-turns.ts";
 import type { FailureModel } from "../../../src/cluster/model/failures.ts";
-import { overlapping, turnsOf } from "../../../src/outages/failure-turns.ts";
 import { constant, failureModel, modelWith, seconds, TOPOLOGY } from "../../hand-made.ts";
 
 const CENTRE_B = [{ kind: "centre", centre: 1 }] as const;

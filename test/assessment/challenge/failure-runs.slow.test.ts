@@ -3,8 +3,8 @@
 import { describe, expect, it } from "vitest";
 import { failureFamilies } from "../../../src/assessment/challenge/failure-families.ts";
 import { MINUTE } from "../../../src/base/units/time.ts";
+import { turnsOf } from "../../../src/cluster/horizon/failure-turns.ts";
 import { withFields } from "../../../src/experiments/input/derived-scenario.ts";
-import { turnsOf } from "../../../src/outages/failure-turns.ts";
 import { riskClause, riskGroups } from "../../../src/report/risk-text.ts";
 import { serviceOf, sizedWorkload, workloadOf } from "../../small-scenario.ts";
 import { sampleNoHistory } from "./no-history.ts";

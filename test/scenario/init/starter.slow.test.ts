@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { Replication } from "../../../src/base/metrics/replication.ts";
 import { MINUTE, SECOND } from "../../../src/base/units/time.ts";
+import { settlingUs } from "../../../src/cluster/horizon/settling.ts";
 import { RandomStreams } from "../../../src/engine/random.ts";
-import { settlingUs } from "../../../src/outages/settling.ts";
 import { gateOrNightly } from "../../base/sample-size.ts";
 import { edited, init, load, node, pod, service, workload } from "./fixtures.ts";
 

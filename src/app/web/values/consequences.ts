@@ -1,9 +1,9 @@
 /** What must change together with a value, although the form has no field for it. */
 
 import { formatDuration } from "../../../base/units/time.ts";
+import { settlingUs } from "../../../cluster/horizon/settling.ts";
 import type { Model } from "../../../cluster/model/model.ts";
 import type { TextFile } from "../../../kube/read/texts.ts";
-import { settlingUs } from "../../../outages/settling.ts";
 import type { StepInput } from "../../../scenario/schema/actors.ts";
 import type { ScenarioSpec } from "../../../scenario/schema/scenario.ts";
 import type { Folder } from "../messages.ts";

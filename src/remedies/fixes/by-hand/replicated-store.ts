@@ -28,11 +28,11 @@ import { type FixTarget, servicesOf } from "../../manifests/targets.ts";
 import { itemsAt, selectorOf, setMembers } from "../../workloads/remedy.ts";
 import { withConstraint } from "../../workloads/spread-constraints.ts";
 import { type Change, defineFixes, failuresBehind, type Proposal, RANK, type Situation } from "../fix.ts";
+import type { ReplicatedForm } from "../product-edits.ts";
+import { editsOfProfile, REPLICATED_FORMS } from "../products.ts";
 import { takeoversForRestores } from "../runbooks/takeovers.ts";
 import { domainCount } from "../spread.ts";
 import { ruleOf, storeIn } from "../store.ts";
-import type { ReplicatedForm } from "../stores/product-edits.ts";
-import { editsOfProfile, REPLICATED_FORMS } from "../stores/products.ts";
 import { withKind } from "./other-kind.ts";
 import { claimOf, dataVolumesIn, newClass, onlyPodOf, POD_PATH, sizeOfVolume } from "./single-pod.ts";
 

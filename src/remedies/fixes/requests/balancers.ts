@@ -11,8 +11,8 @@ import { durationUs, ratePerSecond } from "../../../scenario/scalars.ts";
 import { itemsAt } from "../../workloads/remedy.ts";
 import { cloudFront, statedEntry } from "../entry-settings.ts";
 import { type Change, defineFixes, eachOf, type Proposal, RANK, type Situation } from "../fix.ts";
+import { TRAFFIC_EDITS } from "../products.ts";
 import { sparedCentres } from "../store.ts";
-import { TRAFFIC_EDITS } from "../stores/products.ts";
 
 const ENTRY_POINTS = ["network", "entryPoints"];
 const UNPRICED = "The price leaves out these hosts.";

@@ -17,8 +17,8 @@ import { itemsAt } from "../../workloads/remedy.ts";
 import type { EditedFiles } from "../files.ts";
 import type { Change } from "../fix.ts";
 import { scenarioOnlyStep } from "../manual-steps.ts";
-import type { CopySetting, ResourceEdits } from "./product-edits.ts";
-import { editsOfResource } from "./products.ts";
+import type { CopySetting, ResourceEdits } from "../product-edits.ts";
+import { editsOfResource } from "../products.ts";
 
 /** `action` is what people do for it, as an imperative sentence without its full stop. */
 export function settingChange(

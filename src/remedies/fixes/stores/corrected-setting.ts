@@ -10,9 +10,9 @@ import { compile } from "../../../scenario/compile/compile.ts";
 import { evidenceOf } from "../../../simplifications/lists/evidence.ts";
 import type { EditedFiles } from "../files.ts";
 import { type Change, defineFixes, eachOf, RANK, type Situation } from "../fix.ts";
+import type { Correction } from "../product-edits.ts";
+import { CORRECTIONS } from "../products.ts";
 import { ruleOf, storeIn } from "../store.ts";
-import type { Correction } from "./product-edits.ts";
-import { CORRECTIONS } from "./products.ts";
 
 export const FIXES = defineFixes({
   storeSetting: { rank: RANK.setting, alternatives: eachOf(harmfulSetting, asyncSetting) },

@@ -8,9 +8,9 @@ import type { Edit } from "../../manifests/edits.ts";
 import type { EditedFiles } from "../files.ts";
 import type { Proposal, Situation } from "../fix.ts";
 import { scenarioOnlyStep, updateSteps, withManualSteps } from "../manual-steps.ts";
+import type { SettingChange } from "../product-edits.ts";
+import { isIgnoredOnRestart } from "../products.ts";
 import { changeTo, ruleOf, type Store, type StoreChange, storeIn } from "../store.ts";
-import type { SettingChange } from "./product-edits.ts";
-import { isIgnoredOnRestart } from "./products.ts";
 
 export function ofStore(changeFor: (store: Store, situation: Situation) => SettingChange): Proposal {
   return (situation) => {

@@ -1,8 +1,8 @@
 /** The failures that the scenario tries, and the length and number of its runs. */
 import { formatDuration, HOUR, MINUTE, type Micros } from "../../../base/units/time.ts";
+import { settlingUs } from "../../../cluster/horizon/settling.ts";
 import type { Model } from "../../../cluster/model/model.ts";
 import { isWorkload, workloadSize } from "../../../kube/rules/workload-kinds.ts";
-import { settlingUs } from "../../../outages/settling.ts";
 import type { FailureInput } from "../../schema/failures.ts";
 import type { ClusterFacts } from "../facts.ts";
 import type { Contribution } from "../part.ts";

@@ -5,14 +5,14 @@
  * For example, the fix `syncReplication` asks for `replication` with the mode `sync` and one replica. CloudNativePG answers with
  * `spec.postgresql.synchronous` of its Cluster, and Patroni with `synchronous_mode_strict`.
  */
-import type { CopySource } from "../../../base/metrics/damage-facts.ts";
-import type { Micros } from "../../../base/units/time.ts";
-import type { ApplicationModel } from "../../../cluster/applications/rules/model.ts";
-import type { Edit, WrittenObject } from "../../manifests/edits.ts";
-import type { FixTarget } from "../../manifests/targets.ts";
-import type { Obstacle } from "../../workloads/remedy.ts";
-import type { TrafficEdits } from "../requests/traffic-edits.ts";
-import type { Store, StoreChange } from "../store.ts";
+import type { CopySource } from "../../base/metrics/damage-facts.ts";
+import type { Micros } from "../../base/units/time.ts";
+import type { ApplicationModel } from "../../cluster/applications/rules/model.ts";
+import type { Edit, WrittenObject } from "../manifests/edits.ts";
+import type { FixTarget } from "../manifests/targets.ts";
+import type { Obstacle } from "../workloads/remedy.ts";
+import type { TrafficEdits } from "./requests/traffic-edits.ts";
+import type { Store, StoreChange } from "./store.ts";
 
 /** Each setting of a store is looked up by its custom resource, then by its profile, and last in `otherStores`. */
 export interface ProductEdits {

@@ -1,8 +1,8 @@
 /** Finds what the products say about editing a store. A product's edits.ts must not import this file, which loads it. */
-import { EDITS_BY_PRODUCT } from "../../../products/lists/edits.ts";
-import type { Edit } from "../../manifests/edits.ts";
-import type { Store } from "../store.ts";
+import { EDITS_BY_PRODUCT } from "../../products/lists/edits.ts";
+import type { Edit } from "../manifests/edits.ts";
 import type { Correction, ProductEdits, ReplicatedForm, ResourceEdits, StoreEdits } from "./product-edits.ts";
+import type { Store } from "./store.ts";
 
 const PRODUCTS: readonly ProductEdits[] = Object.values(EDITS_BY_PRODUCT);
 const BY_RESOURCE = new Map(PRODUCTS.flatMap(({ resources = {} }) => Object.entries(resources)));

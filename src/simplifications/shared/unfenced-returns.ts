@@ -10,21 +10,21 @@
  * `pg` in the city during these 30m, the order does not matter. Without one, the city's return is unfenced.
  */
 
-import { hasTrait } from "../base/failures/failure-kinds.ts";
-import { failureNameOf } from "../base/failures/occurrence-names.ts";
-import type { InjectedFailure } from "../base/metrics/replication.ts";
-import { isStep } from "../base/step-kinds.ts";
-import { MINUTE, type Micros } from "../base/units/time.ts";
-import { listText } from "../base/words.ts";
-import { storeOf, storeRulesOf } from "../cluster/applications/rules/places.ts";
-import { centresOf, nameOf } from "../cluster/failures/failure-targets.ts";
-import { awaitsRepair } from "../cluster/manual-actions/open-recoveries.ts";
-import { type FailureModel, statedDuration } from "../cluster/model/failures.ts";
-import type { ActorStep } from "../cluster/model/manual-actions.ts";
-import type { Model } from "../cluster/model/model.ts";
-import type { OutageRun } from "./recovery-time.ts";
-import { settlingUs, withoutRunbooks } from "./settling.ts";
-import type { UntriedWayBack } from "./way-back.ts";
+import { hasTrait } from "../../base/failures/failure-kinds.ts";
+import { failureNameOf } from "../../base/failures/occurrence-names.ts";
+import type { InjectedFailure } from "../../base/metrics/replication.ts";
+import { isStep } from "../../base/step-kinds.ts";
+import { MINUTE, type Micros } from "../../base/units/time.ts";
+import { listText } from "../../base/words.ts";
+import { storeOf, storeRulesOf } from "../../cluster/applications/rules/places.ts";
+import { centresOf, nameOf } from "../../cluster/failures/failure-targets.ts";
+import { settlingUs, withoutRunbooks } from "../../cluster/horizon/settling.ts";
+import { awaitsRepair } from "../../cluster/manual-actions/open-recoveries.ts";
+import { type FailureModel, statedDuration } from "../../cluster/model/failures.ts";
+import type { ActorStep } from "../../cluster/model/manual-actions.ts";
+import type { Model } from "../../cluster/model/model.ts";
+import type { OutageRun } from "../../outages/recovery-time.ts";
+import type { UntriedWayBack } from "../../outages/way-back.ts";
 
 /** A step that replaces what a failure with an end has taken. It is plain data, which a shard stores. */
 export interface UnfencedReturn {

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.ts";
-import { formatDuration, MINUTE } from "../../src/base/units/time.ts";
-import { settlingUs } from "../../src/outages/settling.ts";
-import { inZone, OBJECTS, specOf } from "../cluster/applications/disasters.ts";
-import { DB, scenarioText } from "../cluster/applications/harness.ts";
-import { compiledOf } from "../cluster/scenarios.ts";
-import { outcomesOf } from "./trial-support.ts";
-import { IN_CENTRE_A, ONE_PER_CENTRE, type Setup, scenarioOf } from "./yearly-support.ts";
+import { present } from "../../../src/base/assert.ts";
+import { formatDuration, MINUTE } from "../../../src/base/units/time.ts";
+import { settlingUs } from "../../../src/cluster/horizon/settling.ts";
+import { outcomesOf } from "../../outages/trial-support.ts";
+import { IN_CENTRE_A, ONE_PER_CENTRE, type Setup, scenarioOf } from "../../outages/yearly-support.ts";
+import { inZone, OBJECTS, specOf } from "../applications/disasters.ts";
+import { DB, scenarioText } from "../applications/harness.ts";
+import { compiledOf } from "../scenarios.ts";
 
 const NODE_LOST = { name: "lost", kind: "power", scope: { nodeOf: "deployment/default/app" }, at: "3m" };
 const centreLost = (centre: string) => ({ name: "lost", kind: "power", scope: { centre }, at: "3m" });

@@ -6,36 +6,36 @@
  * The result is an upper bound. It adds up the timers of the slowest chain of events, whether or not a run needs them.
  */
 
-import type { FailureTarget } from "../base/failures/targets.ts";
-import { DAY, MINUTE, type Micros, SECOND } from "../base/units/time.ts";
-import type { Variate } from "../base/units/variate.ts";
-import type { ApplicationModel } from "../cluster/applications/rules/model.ts";
-import { ruleOf, storeOf, storeRulesOf } from "../cluster/applications/rules/places.ts";
-import { assumedStepUs } from "../cluster/applications/rules/procedures.ts";
-import { longestCopyUs, longestReplicaWaitUs } from "../cluster/applications/rules/step-times.ts";
-import { ownTargets } from "../cluster/cluster-set/member-model.ts";
-import type { EntryPointModel, HealthCheck } from "../cluster/entry-points/rules/model.ts";
-import { nodesOf } from "../cluster/failures/failure-targets.ts";
-import { longestBootUs, repairOf } from "../cluster/failures/node-repairs.ts";
-import { containersTerminationUs } from "../cluster/kubelets/termination-time.ts";
-import type { FailureModel } from "../cluster/model/failures.ts";
+import type { FailureTarget } from "../../base/failures/targets.ts";
+import { DAY, MINUTE, type Micros, SECOND } from "../../base/units/time.ts";
+import type { Variate } from "../../base/units/variate.ts";
+import { quantile } from "../../engine/variates.ts";
+import type { KubernetesObject } from "../../kube/api/objects.ts";
+import { gracePeriodUs } from "../../kube/api/pods.ts";
+import { unreachableToleratedUs } from "../../kube/rules/taint-eviction.ts";
+import { managedBy, podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
+import type { ApplicationModel } from "../applications/rules/model.ts";
+import { ruleOf, storeOf, storeRulesOf } from "../applications/rules/places.ts";
+import { assumedStepUs } from "../applications/rules/procedures.ts";
+import { longestCopyUs, longestReplicaWaitUs } from "../applications/rules/step-times.ts";
+import { ownTargets } from "../cluster-set/member-model.ts";
+import type { EntryPointModel, HealthCheck } from "../entry-points/rules/model.ts";
+import { nodesOf } from "../failures/failure-targets.ts";
+import { longestBootUs, repairOf } from "../failures/node-repairs.ts";
+import { containersTerminationUs } from "../kubelets/termination-time.ts";
+import type { FailureModel } from "../model/failures.ts";
 import {
   MAX_WAIT_FOR_UNMOUNT_US,
   MOUNT_RETRY_MAX_US,
   PROVIDER_RETRY_MAX_US,
   PROVISION_MAX_US,
   RESTART_MAX_US,
-} from "../cluster/model/fixed-timers.ts";
-import type { PodTimings } from "../cluster/model/kubelet.ts";
-import type { ActorModel } from "../cluster/model/manual-actions.ts";
-import type { Model } from "../cluster/model/model.ts";
-import { longestReroutingUs } from "../cluster/network/convergence.ts";
-import { gracePeriodsOf } from "../cluster/results/grace-periods.ts";
-import { quantile } from "../engine/variates.ts";
-import type { KubernetesObject } from "../kube/api/objects.ts";
-import { gracePeriodUs } from "../kube/api/pods.ts";
-import { unreachableToleratedUs } from "../kube/rules/taint-eviction.ts";
-import { managedBy, podSpecOf, subjectOf } from "../kube/rules/workload-kinds.ts";
+} from "../model/fixed-timers.ts";
+import type { PodTimings } from "../model/kubelet.ts";
+import type { ActorModel } from "../model/manual-actions.ts";
+import type { Model } from "../model/model.ts";
+import { longestReroutingUs } from "../network/convergence.ts";
+import { gracePeriodsOf } from "../results/grace-periods.ts";
 
 /** The time from the end of the warm-up to a failure that a command injects. */
 export const BEFORE_FAILURE_US = 2 * MINUTE;

@@ -7,9 +7,9 @@
  */
 
 import { cross, min } from "d3-array";
-import { MINUTE, type Micros } from "../base/units/time.ts";
-import { type FailureModel, failuresWith } from "../cluster/model/failures.ts";
-import type { Model } from "../cluster/model/model.ts";
+import { MINUTE, type Micros } from "../../base/units/time.ts";
+import { type FailureModel, failuresWith } from "../model/failures.ts";
+import type { Model } from "../model/model.ts";
 
 /** An estimate of the time that pods need to return after a repair. A failure within it can add to the harm. */
 const RETURN_US = 5 * MINUTE;
