@@ -26,9 +26,10 @@ export const SIMPLIFICATION: Simplification<Dependency> = {
 function leaseWebhooks({ objects, graph }: CompiledInput): Dependency[] {
   return calledWebhooks(objects).flatMap(({ webhook, service, appliesTo }): Dependency[] => {
     if (webhook.failurePolicy !== "Fail" || !webhook.otherWrites?.includes("UPDATE leases")) return [];
-    const namespace = LEASE_NAMESPACES.find((one) => appliesTo(one, {}));
+    const namespace = LEASE_NAMESPACES.find((candidate) => appliesTo(candidate, {}));
     const [, backends = []] =
-      [...graph.backends].find(([one]) => nameOf(one) === `${service.namespace}/${service.name}`) ?? [];
+      [...graph.backends].find(([backend]) => nameOf(backend) === `${service.namespace}/${service.name}`) ??
+      [];
     if (namespace === undefined || backends.length === 0) return [];
     const text = `the Leases in ${namespace} are renewed without the admission webhook ${webhook.name}, whose rules match them and which lost its pods`;
     const needs = { kind: "somePod", workloads: backends.map(subjectOf) } as const;

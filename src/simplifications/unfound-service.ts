@@ -33,9 +33,9 @@ function doubtfulResolvers({ model, objects, configuration }: CompiledInput): De
     textIn(configuration.manifestOf(service), "spec", "clusterIP");
   const isClusterServer = (address: string): boolean => {
     const services = objects.filter(({ kind }) => kind === "Service");
-    const server = services.find((one) => isNamed(one, dns?.server));
+    const server = services.find((service) => isNamed(service, dns?.server));
     if (server === undefined || addressOf(server) === "" || LOCAL_ADDRESS.test(address)) return true;
-    return services.some((one) => addressOf(one) === address);
+    return services.some((service) => addressOf(service) === address);
   };
   return calls.flatMap((call): Dependency[] => {
     const resolver = callers.get(call.from)?.resolver;

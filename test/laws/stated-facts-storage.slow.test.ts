@@ -67,7 +67,7 @@ function shown(d: Draft, name: string, key: string, value: string): object {
 
 function deletionPolicy(d: Draft): Fact {
   const kind = d.pick(["StatefulSet", "Deployment"]);
-  const policy = d.pick(DELETION_POLICIES.filter((one) => one.includes(kind.toLowerCase())));
+  const policy = d.pick(DELETION_POLICIES.filter((candidate) => candidate.includes(kind.toLowerCase())));
   return {
     objects: [longhornClass(), claim("ReadWriteOnce"), ...app("web", 1, { kind, pod: MOUNT })],
     showing: [shown(d, "node-down-pod-deletion-policy", "nodeDownPodDeletionPolicy", policy)],

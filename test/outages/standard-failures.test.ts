@@ -330,7 +330,7 @@ describe("the time to settle", () => {
       },
       failures: [0, 1].map((node) => failureModel("power", [{ kind: "node", node }])),
     });
-    expect(trialFactsOf({ model }).failures?.map((one) => one.getsHelp)).toEqual([false, true]);
+    expect(trialFactsOf({ model }).failures?.map((failure) => failure.getsHelp)).toEqual([false, true]);
   });
 
   it("uses the longest grace period, also if an operator sets it later", () => {

@@ -305,14 +305,14 @@ describe("volumes", () => {
   it.each(LONGHORN_PLACES)("sets Longhorn's deletion policy in %s", async (place, objects, spec) => {
     const { model, edits } = await fixed("longhornRelease", scenario([...longhorn("3"), ...objects], spec));
     expect(edits.map(({ op }) => op)).toEqual([place === "a new Setting" ? "create" : "set"]);
-    expect(model.objects.find((one) => one.kind === "StorageClass")?.productSettings).toEqual({
+    expect(model.objects.find((object) => object.kind === "StorageClass")?.productSettings).toEqual({
       nodeDownPodDeletionPolicy: "delete-both-statefulset-and-deployment-pod",
     });
   });
 
   it("turns on the fast failover of Longhorn's NFS servers", async () => {
     const { model } = await fixed("longhornFailover", scenario(longhorn("3")), "storageclass/data");
-    expect(model.objects.find((one) => one.kind === "StorageClass")?.productSettings).toEqual({
+    expect(model.objects.find((object) => object.kind === "StorageClass")?.productSettings).toEqual({
       rwxVolumeFastFailover: true,
     });
   });

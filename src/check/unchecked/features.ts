@@ -74,7 +74,9 @@ function riskySettings({ model, evidence }: CheckedCluster, entryOf: EntryOf): O
     ({ of, setting, effect, harms, after, tolerates = 0 }) => {
       if (harms === "data" || tolerates >= lostAtOnce(of, model) || !events.includes(after)) return [];
       const reason = gap(`with ${setting}, ${effect}, which is not simulated`);
-      return model.objects.flatMap((one) => (subjectOf(one) === of ? entryOf("feature", one, reason) : []));
+      return model.objects.flatMap((object) =>
+        subjectOf(object) === of ? entryOf("feature", object, reason) : [],
+      );
     },
   );
 }

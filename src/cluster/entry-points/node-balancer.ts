@@ -218,11 +218,11 @@ export class NodeBalancer implements EntryPoint {
     const { network, model } = this.#context.core;
     const key = this.#linkKey(from, to);
     if (!this.#pathChecks.has(key) && !network.isSlowed(from, to)) return;
-    const own = { ...check, timeoutUs: Math.min(check.everyUs, check.timeoutUs) };
+    const pathCheck = { ...check, timeoutUs: Math.min(check.everyUs, check.timeoutUs) };
     const notify = (sinceUs: Micros): void => this.#notify(sinceUs);
     const checks = this.#pathChecks.getOrInsertComputed(
       key,
-      () => new PathChecks(`${name}/${key}`, own, this.#context, notify, sequentialCheckDetectionMs),
+      () => new PathChecks(`${name}/${key}`, pathCheck, this.#context, notify, sequentialCheckDetectionMs),
     );
     for (const { id, centre } of model.topology.nodes)
       if (centre === to && this.#backends.has(id)) checks.setPath(id, from, to);

@@ -160,9 +160,9 @@ class ManifestReader {
         if (kind === "Secret") this.#options.configuration?.addSource(kind, field);
         if (!isModelled(kind, field.at("apiVersion"), this.#options.products)) return true;
         const errorsBefore = this.#problems.errorCount;
-        const object = readOrLeaveOut(field, kind, (own) => {
-          const read = readerOf(kind, this.#options.products).read(own, this.#options);
-          if (isValidated) checkObject(own.onlyWarning(), kind, { isSnapshot: false, toApply: false });
+        const object = readOrLeaveOut(field, kind, (manifest) => {
+          const read = readerOf(kind, this.#options.products).read(manifest, this.#options);
+          if (isValidated) checkObject(manifest.onlyWarning(), kind, { isSnapshot: false, toApply: false });
           return read;
         });
         if (object === undefined) return false;

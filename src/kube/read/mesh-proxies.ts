@@ -172,18 +172,18 @@ function withPlainSidecars(spec: PodSpec, annotations: Labels, sidecars: readonl
 }
 
 function withProxy(spec: PodSpec, mesh: Mesh, annotations: Labels, isNativeByDefault: boolean): PodSpec {
-  const own = sidecarIn(spec, mesh);
-  const isComplete = own !== undefined && own.image !== PLACEHOLDER_IMAGE;
-  const proxy = isComplete ? own : injectedContainer(mesh, annotations, own);
-  if (own !== undefined && isGateway(spec, own)) {
+  const written = sidecarIn(spec, mesh);
+  const isComplete = written !== undefined && written.image !== PLACEHOLDER_IMAGE;
+  const proxy = isComplete ? written : injectedContainer(mesh, annotations, written);
+  if (written !== undefined && isGateway(spec, written)) {
     // The proxy of a gateway is the application. It serves while it drains, as if it had a longer preStop hook.
     const seconds = behaviourOf(mesh, annotations, proxy).drainUs / SECOND;
     const injected = !isComplete && { readinessProbe: mesh.gatewayReadiness };
     return { ...spec, containers: [{ ...injected, ...proxy, preStop: { type: "sleep", seconds } }] };
   }
   if (isComplete) return { ...spec, meshProxy: behaviourOf(mesh, annotations, proxy) };
-  const containers = spec.containers.filter((container) => container !== own);
-  const initContainers = spec.initContainers.filter((container) => container !== own);
+  const containers = spec.containers.filter((container) => container !== written);
+  const initContainers = spec.initContainers.filter((container) => container !== written);
   if (!(nativeChoice(mesh, annotations) ?? isNativeByDefault)) {
     const meshProxy = behaviourOf(mesh, annotations, proxy);
     return { ...spec, containers: [...containers, proxy], initContainers, meshProxy };

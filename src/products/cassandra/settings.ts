@@ -30,7 +30,7 @@ export const CASSANDRA_ROWS: readonly SettingRow[] = [
           factor - needed,
         );
       // The cassandra.yaml of an image that is configured by variables has SimpleSnitch.
-      const hasDefaultSnitch = store.own.has(/^CASSANDRA_SEEDS=/m) && !store.own.has(/snitch/i);
+      const hasDefaultSnitch = store.ofStore.has(/^CASSANDRA_SEEDS=/m) && !store.ofStore.has(/snitch/i);
       return (
         store.holders > factor &&
         (hasDefaultSnitch || store.all.has(/SimpleS(trategy|nitch)/)) &&
@@ -65,7 +65,7 @@ export const CASSANDRA_ROWS: readonly SettingRow[] = [
 ];
 
 function keyspaceFactor({ all }: Store): number {
-  const factors = all.counts("replication_factor").filter((one) => one > 0);
+  const factors = all.counts("replication_factor").filter((factor) => factor > 0);
   if (factors.length > 0) return Math.min(...factors);
   // The factor of a keyspace with one datacenter follows the name of that datacenter.
   return all.count("NetworkTopologyStrategy\\W+[\\w-]+(?=\\W+\\d+\\W*\\})") || 3;

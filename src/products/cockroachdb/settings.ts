@@ -10,11 +10,11 @@ export const COCKROACHDB_ROWS: readonly SettingRow[] = [
   {
     source: "https://www.cockroachlabs.com/docs/stable/configure-replication-zones",
     find: doubting(
-      ({ all, own, holders }) =>
+      ({ all, ofStore, holders }) =>
         ifSet(all, ["num_replicas"], ["1"], (setting) => stops(setting, "a range stops with its node")) ??
         (holders > 3 &&
-          own.has(/--join/) &&
-          !own.has(/--locality/) &&
+          ofStore.has(/--join/) &&
+          !ofStore.has(/--locality/) &&
           stops(
             "no --locality",
             "the replicas of a range can share a zone",

@@ -27,9 +27,9 @@ export const ELASTICSEARCH_ROWS: readonly SettingRow[] = [
   {
     source: "https://www.elastic.co/docs: Shard allocation awareness",
     find: doubting(
-      ({ own, all, holders }) =>
+      ({ ofStore, all, holders }) =>
         holders > 3 &&
-        own.has(/seed_hosts|spec\.node(Sets|Pools)/) &&
+        ofStore.has(/seed_hosts|spec\.node(Sets|Pools)/) &&
         // This attribute of ECK only keeps the copies on different nodes.
         !all.has(/awareness(?!\W+attributes\W+k8s_node_name["' ]*$(?!\n.*zone))/im) &&
         stops(

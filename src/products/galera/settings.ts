@@ -17,10 +17,10 @@ export const GALERA_ROWS: readonly SettingRow[] = [
   INNODB_FLUSH_ROW,
   {
     source: GALERA_OPTIONS,
-    find: ({ own }) =>
+    find: ({ ofStore }) =>
       ["pc.ignore_sb", "pc.ignore_quorum"].flatMap(
         (name) =>
-          ifSet(own, [name], ON, (setting) => ({
+          ifSet(ofStore, [name], ON, (setting) => ({
             setting,
             effect: "both sides of a partition accept writes",
             after: "partition",
@@ -47,8 +47,8 @@ export const GALERA_ROWS: readonly SettingRow[] = [
   },
   {
     source: GALERA_OPTIONS,
-    find: ({ own, holders }) =>
-      ifSet(own, ["pc.recovery"], OFF, (setting) => ({
+    find: ({ ofStore, holders }) =>
+      ifSet(ofStore, ["pc.recovery"], OFF, (setting) => ({
         ...stops(setting, "it needs a manual bootstrap after all pods have stopped", holders - 1),
         after: "jointRestart",
       })),

@@ -18,7 +18,7 @@ export const KAFKA_ROWS: readonly SettingRow[] = [
   {
     source: BROKER_CONFIGS,
     find(store) {
-      const factor = store.own.count("offsets_topic_replication_factor");
+      const factor = store.ofStore.count("offsets_topic_replication_factor");
       const setting = `offsets.topic.replication.factor=${factor}`;
       return (
         factor !== undefined &&
@@ -29,8 +29,8 @@ export const KAFKA_ROWS: readonly SettingRow[] = [
   {
     source: BROKER_CONFIGS,
     find(store) {
-      const factor = store.own.count("transaction_state_log_replication_factor");
-      const inSync = store.own.count("transaction_state_log_min_isr");
+      const factor = store.ofStore.count("transaction_state_log_replication_factor");
+      const inSync = store.ofStore.count("transaction_state_log_min_isr");
       if ((factor ?? inSync) === undefined) return undefined;
       const setting = `transaction.state.log.replication.factor=${factor ?? 3} and min.isr=${inSync ?? 2}`;
       return certain(
@@ -86,7 +86,7 @@ function createdTopics(store: Store): Finding[] {
       return weakerTopic(store, setting, "that topic", `created-with-factor-${factor}`, factor, inSync) || [];
     });
   });
-  return [...new Map(found.map((one) => [one.setting, one])).values()];
+  return [...new Map(found.map((finding) => [finding.setting, finding])).values()];
 }
 
 /** A simulated topic that has no more replicas and needs no fewer fails whenever this one does, so there is no finding. */
@@ -98,10 +98,11 @@ function weakerTopic(
   replicas: number,
   inSync?: number,
 ): Finding | false {
-  const own = { name, replicas: Math.max(1, replicas), ...(inSync && { minInSync: inSync }) };
-  const topics = [...(rule.topics ?? []), own];
+  const created = { name, replicas: Math.max(1, replicas), ...(inSync && { minInSync: inSync }) };
+  const topics = [...(rule.topics ?? []), created];
   const { factor, minInSync } = present(topicsIn({ ...rule, topics }, holders).at(-1), "it has been added");
-  if (topicsIn(rule, holders).some((one) => one.factor <= factor && one.minInSync >= minInSync)) return false;
+  if (topicsIn(rule, holders).some((topic) => topic.factor <= factor && topic.minInSync >= minInSync))
+    return false;
   const spare = factor - minInSync;
   return {
     ...stops(setting, `the loss of ${spare + 1} of its brokers can stop ${victims}`, spare),

@@ -4,8 +4,8 @@ export const INGESTERS_ROWS: readonly SettingRow[] = [
   {
     source: "https://grafana.com/docs/loki/latest/get-started/components/#replication-factor",
     // An ingester that shuts down can leave the ring first, and then no write fails.
-    find: doubting(({ own }) =>
-      ifSet(own, ["replication_factor"], ["2"], (setting) =>
+    find: doubting(({ ofStore }) =>
+      ifSet(ofStore, ["replication_factor"], ["2"], (setting) =>
         stops(setting, "a write needs both of its ingesters"),
       ),
     ),

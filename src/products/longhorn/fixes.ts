@@ -105,11 +105,11 @@ function longhornReplicas(count: number): Proposal {
 
 /** The deletion policy holds for all classes. A volume that exists has the replicas of the user's own files. */
 function secondReplicaSteps({ files, model }: Situation): string[] {
-  const names = model.objects.flatMap((one) => {
-    if (one.kind !== "StorageClass" || one.replicas?.product !== "longhorn") return [];
-    const written = writtenClass({ files: files.original }, one.metadata.name);
-    const count = valueAt(written?.manifest, ["parameters", "numberOfReplicas"]) ?? one.replicas.count;
-    return Number(count) === 1 ? one.metadata.name : [];
+  const names = model.objects.flatMap((object) => {
+    if (object.kind !== "StorageClass" || object.replicas?.product !== "longhorn") return [];
+    const written = writtenClass({ files: files.original }, object.metadata.name);
+    const count = valueAt(written?.manifest, ["parameters", "numberOfReplicas"]) ?? object.replicas.count;
+    return Number(count) === 1 ? object.metadata.name : [];
   });
   return names.length === 0
     ? []
@@ -162,10 +162,11 @@ function longhornSetting(
 /** The subject is the class, or a workload that uses it. */
 function longhornClassOf({ model: { objects }, subject }: Situation): StorageClass | undefined {
   return objects
-    .filter((one) => one.kind === "StorageClass")
+    .filter((object) => object.kind === "StorageClass")
     .find(
-      (one) =>
-        settingsOf(one) &&
-        (subject === `storageclass/${one.metadata.name}` || usersOfClass(one, objects).includes(subject)),
+      (storageClass) =>
+        settingsOf(storageClass) &&
+        (subject === `storageclass/${storageClass.metadata.name}` ||
+          usersOfClass(storageClass, objects).includes(subject)),
     );
 }

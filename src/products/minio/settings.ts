@@ -5,13 +5,13 @@ import { toleratedServers } from "./operator.ts";
 export const MINIO_ROWS: readonly SettingRow[] = [
   {
     source: "https://github.com/minio/minio: docs/erasure/storage-class/README.md",
-    find({ own, holders, members }) {
-      const parity = own.count("storage_class_standard\\W+EC");
+    find({ ofStore, holders, members }) {
+      const parity = ofStore.count("storage_class_standard\\W+EC");
       if (parity === undefined) return undefined;
       const volumes = members[0] && podSpecOf(members[0].workload.object)?.volumes;
       const drives =
-        own.rangeSize(/\.\.\.\d+\}\S*\{(\d+)\.\.\.(\d+)\}/) ??
-        (volumes?.filter((one) => one.volumeClaimTemplate).length || 1);
+        ofStore.rangeSize(/\.\.\.\d+\}\S*\{(\d+)\.\.\.(\d+)\}/) ??
+        (volumes?.filter((volume) => volume.volumeClaimTemplate).length || 1);
       // MinIO raises the parity of new objects while drives are offline, but cannot read the older ones.
       const tolerates = toleratedServers(holders, drives, parity);
       const effect = `requests fail without ${tolerates + 1} of its servers`;

@@ -33,9 +33,9 @@ export const MONGODB_ROWS: readonly SettingRow[] = [
   {
     source: "https://www.mongodb.com/docs/manual/reference/replica-configuration/",
     find(store) {
-      const { own, all, members, resource, holders, voters } = store;
+      const { ofStore, all, members, resource, holders, voters } = store;
       // Workloads that share a resource or a script each have the whole list of members.
-      const list = resource || own.has(/rs\.(initiate|reconfig)/) ? members[0]?.text : all;
+      const list = resource || ofStore.has(/rs\.(initiate|reconfig)/) ? members[0]?.text : all;
       const zeros = (name: string): number => list?.counts(name).filter((value) => value === 0).length ?? 0;
       const [passive, voting] = [zeros("(?<![\\w-])priority"), Math.max(1, voters - zeros("votes"))];
       // An arbiter always has priority 0, and some scripts state that.

@@ -11,17 +11,17 @@ export const NATS_ROWS: readonly SettingRow[] = [
     source: "https://github.com/nats-io/nack: deploy/crds.yml",
     find: (store) =>
       ["Stream", "KeyValue", "ObjectStore", "Consumer"].flatMap((kind) =>
-        store.resources("jetstream.nats.io", kind).flatMap((one) => {
+        store.resources("jetstream.nats.io", kind).flatMap((resource) => {
           // A consumer inherits the replicas of its stream.
-          const size = countAt(one.in("spec", "replicas")) ?? (kind === "Consumer" ? Infinity : 1);
+          const size = countAt(resource.in("spec", "replicas")) ?? (kind === "Consumer" ? Infinity : 1);
           const isInMemory =
-            (one.in("spec", "storage").value ?? (kind === "Stream" && "memory")) === "memory";
+            (resource.in("spec", "storage").value ?? (kind === "Stream" && "memory")) === "memory";
           return [
-            ...smallerGroup(store, `replicas=${size} in ${nameOf(one)}`, size),
+            ...smallerGroup(store, `replicas=${size} in ${nameOf(resource)}`, size),
             ...(isInMemory
               ? [
                   loses(
-                    `storage=memory in ${nameOf(one)}`,
+                    `storage=memory in ${nameOf(resource)}`,
                     "its messages are lost if its servers stop together",
                     "jointRestart",
                     size - 1,

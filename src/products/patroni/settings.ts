@@ -15,12 +15,12 @@ export const PATRONI_ROWS: readonly SettingRow[] = [
   {
     source: "https://github.com/patroni/patroni: docs/replication_modes.rst",
     find(store) {
-      const { own, rule, resource } = store;
+      const { ofStore, rule, resource } = store;
       // The expansion of an operator's resource has read these.
       if (isAsync(store) || resource !== undefined) return undefined;
-      if (own.word("synchronous_mode_strict", ON) && !own.word("synchronous_mode", [...ON, "quorum"]))
+      if (ofStore.word("synchronous_mode_strict", ON) && !ofStore.word("synchronous_mode", [...ON, "quorum"]))
         return asynchronous("synchronous_mode_strict without synchronous_mode");
-      const count = own.count("synchronous_node_count") ?? 1;
+      const count = ofStore.count("synchronous_node_count") ?? 1;
       const replicas = Math.min(count, store.holders - 1);
       // Strict mode insists on one standby, however many are wanted.
       if (replicas <= (rule.replication?.replicas ?? 1) || rule.replication?.mode !== "semiSync")
@@ -35,7 +35,7 @@ export const PATRONI_ROWS: readonly SettingRow[] = [
   {
     source: "https://github.com/patroni/patroni: docs/pause.rst, docs/yaml_configuration.rst (Tags)",
     find: (store) =>
-      ifSet(store.own, ["pause", "(?<![\\w-])pause(?=[ \"'\\\\]*[:=])"], ON, withoutFailover) ??
+      ifSet(store.ofStore, ["pause", "(?<![\\w-])pause(?=[ \"'\\\\]*[:=])"], ON, withoutFailover) ??
       barredMembers(
         "the tag nofailover or failover_priority ≤ 0",
         store,

@@ -16,11 +16,13 @@ export const POSTGRESQL_ROWS: readonly SettingRow[] = [
   {
     source: "https://www.postgresql.org/docs/current/runtime-config-replication.html",
     find(store) {
-      const { own, holders } = store;
-      const isNamed = own.has(/synchronous_standby_names[ "']*[=:] *["']*[\w*]/);
-      const stated = own.count("num_synchronous_replicas|synchronous_standby_names(?:\\W+(?:any|first))?");
+      const { ofStore, holders } = store;
+      const isNamed = ofStore.has(/synchronous_standby_names[ "']*[=:] *["']*[\w*]/);
+      const stated = ofStore.count(
+        "num_synchronous_replicas|synchronous_standby_names(?:\\W+(?:any|first))?",
+      );
       const replicas = stated ?? Number(isNamed);
-      if (!isAsync(store) || replicas === 0 || localCommit(own)) return undefined;
+      if (!isAsync(store) || replicas === 0 || localCommit(ofStore)) return undefined;
       const effect = `commits block without ${replicas} of its standbys`;
       // A list that the user wrote may name only some standbys. Bitnami's variable names them all.
       const rule =
@@ -35,7 +37,7 @@ export const POSTGRESQL_ROWS: readonly SettingRow[] = [
   {
     source: "https://www.postgresql.org/docs/current/runtime-config-wal.html#GUC-SYNCHRONOUS-COMMIT",
     find: (store) =>
-      !isAsync(store) && (localCommit(store.own) ?? inClients(store, ({ text }) => localCommit(text))),
+      !isAsync(store) && (localCommit(store.ofStore) ?? inClients(store, ({ text }) => localCommit(text))),
   },
   {
     image: /(^|\/)(postgres(ql)?|postgis|timescaledb)$/,
@@ -43,14 +45,14 @@ export const POSTGRESQL_ROWS: readonly SettingRow[] = [
     find: (store) =>
       [
         ...["fsync", "full_page_writes"].map((name) =>
-          ifSet(store.own, [name], OFF, (setting) => ({
+          ifSet(store.ofStore, [name], OFF, (setting) => ({
             setting,
             effect: "a crash can corrupt the database",
             after: "jointRestart",
           })),
         ),
-        ifSet(store.own, ["synchronous_commit"], OFF, (setting) => unflushed(setting, store)),
-      ].filter((one) => one !== undefined),
+        ifSet(store.ofStore, ["synchronous_commit"], OFF, (setting) => unflushed(setting, store)),
+      ].filter((finding) => finding !== undefined),
   },
   {
     source:

@@ -24,7 +24,8 @@ export const RABBITMQ_ROWS: readonly SettingRow[] = [
       const { all, members } = store;
       const policies = partsOf(store, "Policy");
       const hasPolicy =
-        all.has(/\bha-mode\b/) || policies.some((one) => one.in("spec", "definition", "ha-mode").present);
+        all.has(/\bha-mode\b/) ||
+        policies.some((policy) => policy.in("spec", "definition", "ha-mode").present);
       // Version 4 has removed mirroring.
       const canMirror = members.some(({ workload }) =>
         podSpecOf(workload.object)?.containers.some(({ image }) => /rabbitmq:3\b/.test(image)),
@@ -34,8 +35,8 @@ export const RABBITMQ_ROWS: readonly SettingRow[] = [
       const classic = (setting: string): Finding => mayStop(store, { setting, effect, after: "podLoss" });
       const queues = partsOf(store, "Queue");
       if (queues.length > 0)
-        return queues.flatMap((one) =>
-          typeOf(one, store) === "classic" ? classic(`the classic ${nameOf(one)}`) : [],
+        return queues.flatMap((queue) =>
+          typeOf(queue, store) === "classic" ? classic(`the classic ${nameOf(queue)}`) : [],
         );
       const isImplied = hasPolicy || all.has(/queue[._-]?type\W+classic|"queues"\s*:\s*\[\s*\{/i);
       return (
@@ -50,8 +51,8 @@ export const RABBITMQ_ROWS: readonly SettingRow[] = [
       const key = "x-quorum-initial-group-size";
       const stated = store.all.counts(`${key}|quorum_queue_initial_cluster_size|quorum_cluster_size`);
       const sizes = partsOf(store, "Queue")
-        .filter((one) => typeOf(one, store) === "quorum")
-        .map((one) => countAt(one.in("spec", "arguments", key)) ?? stated[0] ?? 3);
+        .filter((queue) => typeOf(queue, store) === "quorum")
+        .map((queue) => countAt(queue.in("spec", "arguments", key)) ?? stated[0] ?? 3);
       const size = Math.min(...(sizes.length > 0 ? sizes : stated));
       return smallerGroup(store, `a quorum queue of group size ${size}`, size);
     },
@@ -59,14 +60,14 @@ export const RABBITMQ_ROWS: readonly SettingRow[] = [
   {
     source: "https://www.rabbitmq.com/docs/partitions",
     find: (store) =>
-      ifSet(store.own, ["cluster_partition_handling"], ["ignore"], (setting) => ({
+      ifSet(store.ofStore, ["cluster_partition_handling"], ["ignore"], (setting) => ({
         setting,
         effect: "it stays split after a partition until nodes are restarted",
         after: "partition",
       })) ??
       (!store.all.has(REPLICATED_QUEUES) &&
-        partsOf(store, "Queue").every((one) => typeOf(one, store) === "classic") &&
-        ifSet(store.own, ["cluster_partition_handling"], ["autoheal"], (setting) =>
+        partsOf(store, "Queue").every((queue) => typeOf(queue, store) === "classic") &&
+        ifSet(store.ofStore, ["cluster_partition_handling"], ["autoheal"], (setting) =>
           loses(setting, "the losing side of a partition discards its changes", "partition"),
         )),
   },
@@ -82,24 +83,24 @@ const WITH_KHEPRI = /rabbitmq($|:(4\.([2-9]|\d\d)|4(?![.\d])|[5-9]\b|latest|mana
 export const BOOT_PROBE: PeerProbe = {
   pattern: HAS_BOOTED,
   source: "https://www.rabbitmq.com/docs/clustering#restarting-readiness-probes",
-  waitsFor({ own, members }) {
+  waitsFor({ ofStore, members }) {
     const hasKhepri =
-      own.has(/feature_flags\W.*(?<!-)\bkhepri_db/i) ||
+      ofStore.has(/feature_flags\W.*(?<!-)\bkhepri_db/i) ||
       members.some(({ workload }) =>
         podSpecOf(workload.object)?.containers.some(({ image }) => WITH_KHEPRI.test(image)),
       );
     if (hasKhepri) return ["quorumAtStart"];
     const isForced =
-      own.word("force_boot", ON) !== undefined || own.has(/rabbitmqctl force_boot|\/force_load\b/);
+      ofStore.word("force_boot", ON) !== undefined || ofStore.has(/rabbitmqctl force_boot|\/force_load\b/);
     return isForced ? [] : ["peer"];
   },
 };
 
 /** Returns the topology operator's resources for a cluster. One that is reached through a Secret can be any. */
 function partsOf(store: Store, kind: string): Field[] {
-  return store.resources("rabbitmq.com", kind).filter((one) => {
-    const reference = one.in("spec", "rabbitmqClusterReference");
-    const namespace = reference.at("namespace").value ?? namespaceOf(one);
+  return store.resources("rabbitmq.com", kind).filter((part) => {
+    const reference = part.in("spec", "rabbitmqClusterReference");
+    const namespace = reference.at("namespace").value ?? namespaceOf(part);
     const name = reference.at("name").value;
     return store.members.some(
       ({ workload }) =>
@@ -112,12 +113,12 @@ function partsOf(store: Store, kind: string): Field[] {
 function typeOf(queue: Field, store: Store): unknown {
   const spec = queue.at("spec");
   const host = partsOf(store, "Vhost").find(
-    (one) => one.in("spec", "name").value === (spec.at("vhost").value ?? "/"),
+    (candidate) => candidate.in("spec", "name").value === (spec.at("vhost").value ?? "/"),
   );
   return (
     spec.at("type").value ||
     spec.in("arguments", "x-queue-type").value ||
     host?.in("spec", "defaultQueueType").value ||
-    (store.own.word("default_queue_type", ["quorum", "stream"]) ?? "classic")
+    (store.ofStore.word("default_queue_type", ["quorum", "stream"]) ?? "classic")
   );
 }

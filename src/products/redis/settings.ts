@@ -20,9 +20,9 @@ const REDIS_CONF = "https://github.com/redis/redis: redis.conf";
 const MIN_REPLICAS_ROW: SettingRow = {
   source: REDIS_CONF,
   find(store) {
-    const { own, holders, voters, members, rule } = store;
-    const needed = own.count("min_(?:replicas|slaves)_to_write") ?? 0;
-    const lagSeconds = own.count("min_(?:replicas|slaves)_max_lag") ?? 10;
+    const { ofStore, holders, voters, members, rule } = store;
+    const needed = ofStore.count("min_(?:replicas|slaves)_to_write") ?? 0;
+    const lagSeconds = ofStore.count("min_(?:replicas|slaves)_max_lag") ?? 10;
     // With a Sentinel in each pod, the master and the replicas that it needs are a quorum.
     const isQuorum =
       !rule.sharded &&
@@ -48,12 +48,12 @@ const MIN_REPLICAS_ROW: SettingRow = {
 const PERSISTENCE_ROW: SettingRow = {
   image: /(^|\/)(redis|valkey)$/,
   source: "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",
-  find({ own }) {
+  find({ ofStore }) {
     const log = "appendonly|aof_enabled";
-    if (own.word(log, ON)) return undefined;
-    if (own.has(/\bsave +(""|''|$)/m))
+    if (ofStore.word(log, ON)) return undefined;
+    if (ofStore.has(/\bsave +(""|''|$)/m))
       return loses("no persistence", "a master that restarts is empty, and empties its replicas", "restart");
-    return ifSet(own, ["appendonly", log], OFF, (setting) =>
+    return ifSet(ofStore, ["appendonly", log], OFF, (setting) =>
       loses(setting, "a master that crashes returns to its last snapshot", "jointRestart"),
     );
   },
@@ -64,8 +64,8 @@ export const REDIS_REPLICATION_ROWS: readonly SettingRow[] = [MIN_REPLICAS_ROW, 
 export const REDIS_SENTINEL_ROWS: readonly SettingRow[] = [
   {
     source: SENTINEL,
-    find({ own, voters, rule }) {
-      const quorum = own.count("sentinel_quorum|sentinel monitor \\S+ \\S+ \\S+") ?? 0;
+    find({ ofStore, voters, rule }) {
+      const quorum = ofStore.count("sentinel_quorum|sentinel monitor \\S+ \\S+ \\S+") ?? 0;
       if (quorum <= majorityOf(voters)) return undefined;
       const setting = `a Sentinel quorum of ${quorum}`;
       if (quorum > voters) return withoutFailover(setting);
@@ -81,9 +81,9 @@ export const REDIS_SENTINEL_ROWS: readonly SettingRow[] = [
   {
     // The lookup blocks Sentinel, which can then enter TILT mode. That depends on the version and on the cluster's DNS.
     source: "https://github.com/redis/redis/issues/12184",
-    find: ({ own, stated }) =>
+    find: ({ ofStore, stated }) =>
       stated.risks === undefined &&
-      ifSet(own, ["resolve-hostnames"], ON, (setting) => ({
+      ifSet(ofStore, ["resolve-hostnames"], ON, (setting) => ({
         ...stops(setting, "Sentinel can stall on the host name of a lost pod"),
         isAssumedSafe: true,
       })),
@@ -120,9 +120,9 @@ export const REDIS_CLUSTER_ROWS: readonly SettingRow[] = [
   MIN_REPLICAS_ROW,
   {
     source: REDIS_CONF,
-    find({ own, members }) {
+    find({ ofStore, members }) {
       const pattern = "cluster_(?:replica|slave)_no_failover";
-      return ifSet(own, ["cluster-replica-no-failover", pattern], ON, (setting) => ({
+      return ifSet(ofStore, ["cluster-replica-no-failover", pattern], ON, (setting) => ({
         ...stops(setting, "no replica is promoted"),
         [members.every(({ text }) => text.word(pattern, ON)) ? "fact" : "worse"]: { election: "none" },
       }));

@@ -5,12 +5,12 @@ export const REPMGR_ROWS: readonly SettingRow[] = [
   ...POSTGRESQL_ROWS,
   {
     source: "https://www.repmgr.org/docs/current/repmgrd-basic-configuration.html",
-    find({ own }) {
+    find({ ofStore }) {
       // Bitnami's image enables the failover, but a whole repmgr.conf of the user's has repmgr's default, which is manual.
-      const hasWholeFile = own.has(/\bnode_id\s*=/) && own.has(/(?:^[ \t]*|["']|\\n)conninfo\s*=/m);
-      return hasWholeFile && !own.has(/\bfailover\s*=/)
+      const hasWholeFile = ofStore.has(/\bnode_id\s*=/) && ofStore.has(/(?:^[ \t]*|["']|\\n)conninfo\s*=/m);
+      return hasWholeFile && !ofStore.has(/\bfailover\s*=/)
         ? withoutFailover("a repmgr.conf without failover=automatic")
-        : ifSet(own, ["failover"], ["manual"], withoutFailover);
+        : ifSet(ofStore, ["failover"], ["manual"], withoutFailover);
     },
   },
 ];

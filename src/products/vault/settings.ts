@@ -4,8 +4,8 @@ export const VAULT_ROWS: readonly SettingRow[] = [
   {
     image: /(^|\/)(vault|openbao)$/,
     source: "https://developer.hashicorp.com/vault/docs/concepts/seal",
-    find: ({ own, all, voters, rule }) =>
-      own.has(/\bstorage"?[\s:{]+"(?!inmem)/) &&
+    find: ({ ofStore, all, voters, rule }) =>
+      ofStore.has(/\bstorage"?[\s:{]+"(?!inmem)/) &&
       !all.has(/\bseal"?[\s:{[]+"(?!shamir)|_SEAL_TYPE=|unseal/i) && {
         ...stops(
           "no seal stanza",

@@ -12,7 +12,7 @@ export const ZOOKEEPER_ROWS: readonly SettingRow[] = [
   {
     source: "https://zookeeper.apache.org/doc/current/zookeeperAdmin.html (Unsafe Options)",
     find: (store) =>
-      ifSet(store.own, ["forceSync", "force_sync"], OFF, (setting) => unflushed(setting, store)),
+      ifSet(store.ofStore, ["forceSync", "force_sync"], OFF, (setting) => unflushed(setting, store)),
   },
   {
     source: "https://zookeeper.apache.org/doc/current/zookeeperObservers.html",

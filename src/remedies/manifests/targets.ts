@@ -15,7 +15,6 @@ import { groupOf } from "../../kube/read/api-groups.ts";
 import { type InjectionOptions, meshIn, withMeshProxies } from "../../kube/read/mesh-proxies.ts";
 import { type FieldPaths, WORKLOAD_PATHS } from "../../kube/read/operators/field-paths.ts";
 import type { Mapping } from "../../kube/read/operators/manifest.ts";
-import { operatorId } from "../../kube/read/operators/operator.ts";
 import { PodConfiguration } from "../../kube/read/pod-configuration.ts";
 import type { YamlDocument } from "../../kube/read/yaml-document.ts";
 import { controllerOf } from "../../kube/rules/snapshot/controllers.ts";
@@ -100,10 +99,9 @@ export class Manifests {
   /** Returns the workload's pod with the proxy that its labels and annotations ask for. */
   injectedSpecOf(workload: WorkloadObject): PodSpec {
     this.#injected ??= new Map(
-      withMeshProxies([...this.#workloads.values()], KNOWN_PRODUCTS.meshes, this.#injection).map((one) => [
-        subjectOf(one),
-        podSpecOf(one),
-      ]),
+      withMeshProxies([...this.#workloads.values()], KNOWN_PRODUCTS.meshes, this.#injection).map(
+        (workload) => [subjectOf(workload), podSpecOf(workload)],
+      ),
     );
     return this.#injected.get(subjectOf(workload)) ?? workload.template.spec;
   }
@@ -152,7 +150,7 @@ export class Manifests {
       .filter(({ key }) => key.startsWith(prefix) && name.includes(key.slice(prefix.length)))
       .sort((a, b) => b.key.length - a.key.length);
     const resourceName = source?.key.slice(prefix.length) ?? name;
-    const known = KNOWN_PRODUCTS.operators.find((one) => operatorId(one) === operator);
+    const known = KNOWN_PRODUCTS.operatorWithId(operator);
     const paths = source && known?.paths?.(name, resourceName, source.manifest);
     return { source, paths: paths ?? {}, manager: `${operator.split(".")[0]} ${resourceName}` };
   }

@@ -107,7 +107,7 @@ export function compileEntryPoints(
 
 /** `kinds` has the kinds of all entry points in the chain. */
 function compileEntryPoint(
-  one: EntryPointInput,
+  written: EntryPointInput,
   kinds: ReadonlySet<Kind>,
   provider: ProviderName | undefined,
   topology: Topology,
@@ -115,10 +115,11 @@ function compileEntryPoint(
   at: Place,
   problems: Problems,
 ): EntryPointModel[] {
-  const { kind, name } = one;
+  const { kind, name } = written;
   const centres = (key: "in" | "to"): number[] =>
-    centresNamed(one[key], topology, placeBelow(at, key), problems);
-  const capacity = one.hostCapacity === undefined ? {} : { hostCapacity: ratePerSecond(one.hostCapacity) };
+    centresNamed(written[key], topology, placeBelow(at, key), problems);
+  const capacity =
+    written.hostCapacity === undefined ? {} : { hostCapacity: ratePerSecond(written.hostCapacity) };
   const base = { name, hosts: [] as readonly EntryPointHost[], ...capacity };
   switch (kind) {
     case "dns": {
@@ -129,12 +130,12 @@ function compileEntryPoint(
           kind,
           hosts: [{ name, centre: -1, node: -1 }],
           centres: checked,
-          ttlUs: durationUs(one.ttl ?? ENTRY_POINT_DEFAULTS.ttl),
-          check: healthCheckOf(one.check, ENTRY_POINT_DEFAULTS.nameCheck),
-          ...(one.check?.timeout === undefined && {
+          ttlUs: durationUs(written.ttl ?? ENTRY_POINT_DEFAULTS.ttl),
+          check: healthCheckOf(written.check, ENTRY_POINT_DEFAULTS.nameCheck),
+          ...(written.check?.timeout === undefined && {
             statusTimeoutUs: durationUs(ENTRY_POINT_DEFAULTS.nameCheck.statusTimeout),
           }),
-          ...dnsRules(one, checked, topology, objects, at, problems),
+          ...dnsRules(written, checked, topology, objects, at, problems),
         },
       ];
     }
@@ -143,22 +144,24 @@ function compileEntryPoint(
         {
           ...base,
           kind: "passiveBalancer",
-          hosts: entryPointHosts(one, centres("in"), topology, at, problems),
-          ...(one.to === undefined ? {} : { centres: centres("to") }),
-          connectTimeoutUs: durationUs(one.connectTimeout ?? ENTRY_POINT_DEFAULTS.passiveConnectTimeout),
-          passive: passiveHealthOf(one.ejection ?? {}),
+          hosts: entryPointHosts(written, centres("in"), topology, at, problems),
+          ...(written.to === undefined ? {} : { centres: centres("to") }),
+          connectTimeoutUs: durationUs(written.connectTimeout ?? ENTRY_POINT_DEFAULTS.passiveConnectTimeout),
+          passive: passiveHealthOf(written.ejection ?? {}),
         },
       ];
     case "vrrp":
     case "bgp":
     case "loadBalancer": {
-      const hosts = entryPointHosts(one, centres("in"), topology, at, problems);
+      const hosts = entryPointHosts(written, centres("in"), topology, at, problems);
       const check =
-        one.check === undefined ? {} : { check: healthCheckOf(one.check, ENTRY_POINT_DEFAULTS.check) };
-      const follows = one.followsEndpoints === false && { followsEndpoints: false };
+        written.check === undefined
+          ? {}
+          : { check: healthCheckOf(written.check, ENTRY_POINT_DEFAULTS.check) };
+      const follows = written.followsEndpoints === false && { followsEndpoints: false };
       if (
-        one.nodes !== undefined &&
-        (one.check ?? one.followsEndpoints) === undefined &&
+        written.nodes !== undefined &&
+        (written.check ?? written.followsEndpoints) === undefined &&
         kind !== "loadBalancer" &&
         objects.objects.some(isLocalService)
       ) {
@@ -166,37 +169,42 @@ function compileEntryPoint(
         addAssumption(at, ["followsEndpoints"], text, problems);
       }
       if (kind === "vrrp") {
-        const advertUs = durationUs(one.advert ?? ENTRY_POINT_DEFAULTS.advert);
-        return [{ ...base, kind, hosts, advertUs, preempt: one.preempt ?? true, ...check, ...follows }];
+        const advertUs = durationUs(written.advert ?? ENTRY_POINT_DEFAULTS.advert);
+        return [{ ...base, kind, hosts, advertUs, preempt: written.preempt ?? true, ...check, ...follows }];
       }
       if (kind === "bgp") {
         const {
           interval = ENTRY_POINT_DEFAULTS.bfdInterval,
           multiplier = ENTRY_POINT_DEFAULTS.bfdMultiplier,
-        } = one.bfd ?? {};
-        const bfd = one.bfd === undefined ? {} : { bfd: { intervalUs: durationUs(interval), multiplier } };
-        const holdUs = durationUs(one.hold ?? ENTRY_POINT_DEFAULTS.hold);
-        return [{ ...base, kind, hosts, holdUs, paths: one.paths ?? "equal", ...bfd, ...check, ...follows }];
+        } = written.bfd ?? {};
+        const bfd =
+          written.bfd === undefined ? {} : { bfd: { intervalUs: durationUs(interval), multiplier } };
+        const holdUs = durationUs(written.hold ?? ENTRY_POINT_DEFAULTS.hold);
+        return [
+          { ...base, kind, hosts, holdUs, paths: written.paths ?? "equal", ...bfd, ...check, ...follows },
+        ];
       }
       return [
         {
           ...base,
           kind,
           hosts,
-          ...(one.to === undefined ? {} : { centres: centres("to") }),
-          check: healthCheckOf(one.check, ENTRY_POINT_DEFAULTS.check),
-          redispatch: one.redispatch ?? false,
-          ...(one.connectTimeout !== undefined && { connectTimeoutUs: durationUs(one.connectTimeout) }),
+          ...(written.to === undefined ? {} : { centres: centres("to") }),
+          check: healthCheckOf(written.check, ENTRY_POINT_DEFAULTS.check),
+          redispatch: written.redispatch ?? false,
+          ...(written.connectTimeout !== undefined && {
+            connectTimeoutUs: durationUs(written.connectTimeout),
+          }),
         },
       ];
     }
     case "cloudLoadBalancer": {
       const withNodes = new Set(topology.nodes.map(({ centre }) => centre));
       const zones = [...new Set(centres("in"))].filter(
-        (centre) => one.in !== undefined || withNodes.has(centre),
+        (centre) => written.in !== undefined || withNodes.has(centre),
       );
       const services = cloudSettings(
-        one,
+        written,
         {
           hasIngress: kinds.has("ingress"),
           isAutoMode: provider === "eks-auto-mode",
@@ -205,12 +213,12 @@ function compileEntryPoint(
         at,
         problems,
       );
-      return [{ ...base, kind, provider: one.provider, centres: zones, services }];
+      return [{ ...base, kind, provider: written.provider, centres: zones, services }];
     }
     case "nodePort":
       return [{ ...base, kind, centres: centres("in") }];
     case "ingress": {
-      const service = serviceOf(one.workload, objects, at, problems);
+      const service = serviceOf(written.workload, objects, at, problems);
       if (service === undefined) return [];
       const warn = (message: string, service: string): void =>
         addProblem(
@@ -219,14 +227,14 @@ function compileEntryPoint(
           { message, warning: "differentRetries", doubt: { subjects: [`service/${service}`] } },
           problems,
         );
-      const retriesOf = retriesOfRoutes(one, objects);
+      const retriesOf = retriesOfRoutes(written, objects);
       const settings = {
         ...retriesOf(),
         retriesByService: annotatedRetries(retriesOf, objects.objects, warn),
-        isTopologyAware: one.topologyAware ?? false,
+        isTopologyAware: written.topologyAware ?? false,
       };
-      const passive = one.ejection === undefined ? {} : { passive: passiveHealthOf(one.ejection) };
-      const bypassedBy = bypassing(one, objects, kinds.has("cloudLoadBalancer"));
+      const passive = written.ejection === undefined ? {} : { passive: passiveHealthOf(written.ejection) };
+      const bypassedBy = bypassing(written, objects, kinds.has("cloudLoadBalancer"));
       const bypass = bypassedBy.length === 0 ? {} : { bypassedBy };
       return [{ ...base, kind, ...service, ...settings, ...passive, ...bypass }];
     }

@@ -47,8 +47,8 @@ function usersOf(
   );
   return graph.running.flatMap((workload) => {
     const injected = injectedAddress(workload.template.annotations);
-    const names = volumesOf(workload, input).map((one) =>
-      textIn(one, "csi", "volumeAttributes", "secretProviderClass"),
+    const names = volumesOf(workload, input).map((volume) =>
+      textIn(volume, "csi", "volumeAttributes", "secretProviderClass"),
     );
     const mounted = classes
       .filter((one) => names.includes(nameIn(one)))
@@ -102,8 +102,8 @@ export function targetRegistration({ model, graph }: CompiledInput): HostReferen
   return [...graph.backends]
     .filter(([service]) => balancer?.services[nameOf(service)]?.targets === "pods")
     .flatMap(([, workloads]) =>
-      workloads.flatMap((one) =>
-        forStart(one, "registration", hosts, "which registers them with the load balancer"),
+      workloads.flatMap((workload) =>
+        forStart(workload, "registration", hosts, "which registers them with the load balancer"),
       ),
     );
 }

@@ -32,7 +32,7 @@ export function natGateways(input: CompiledInput): HostReference[] {
     const hosts = [{ kind: "zone", centre, label }] as const;
     const referrer = `ClusterConfig ${nameIn(config)}`;
     const role = centre === undefined ? "which may be in the lost zone" : `which is in zone ${zone}`;
-    const calls = callsOutside(input, (one) => isOnInternet(one, input));
+    const calls = callsOutside(input, (service) => isOnInternet(service, input));
     const claim = `calls reach ${listText([...new Set(calls.map(({ service }) => service))])}`;
     return [
       ...referencesTo(hosts, { referrer, users: calls.map(({ from }) => from), claim, role }),
@@ -83,7 +83,9 @@ export function meshGateways(input: CompiledInput): HostReference[] {
     const appliesTo = itemsOf(manifest.in("spec", "gateways")).map((one) => textIn(one));
     if (appliesTo.length > 0 && !appliesTo.includes("mesh")) return [];
     const hosts = itemsOf(manifest.in("spec", "hosts")).map((one) => namePattern(textIn(one)));
-    const calls = callsOutside(input, (one) => hosts.some((host) => host.test(externalNameOf(one, input))));
+    const calls = callsOutside(input, (service) =>
+      hosts.some((host) => host.test(externalNameOf(service, input))),
+    );
     const gateways = ["http", "tls", "tcp"]
       .flatMap((protocol) => itemsOf(manifest.in("spec", protocol)))
       .flatMap((rule) => itemsOf(rule.at("route")))
@@ -100,7 +102,9 @@ export function meshGateways(input: CompiledInput): HostReference[] {
 
 export function forwardProxies(input: CompiledInput): HostReference[] {
   const { graph, resolve } = input;
-  const callers = new Set(callsOutside(input, (one) => isOnInternet(one, input)).map(({ from }) => from));
+  const callers = new Set(
+    callsOutside(input, (service) => isOnInternet(service, input)).map(({ from }) => from),
+  );
   return [...graph.settings].flatMap(([workload, settings]) => {
     const of = subjectOf(workload);
     const proxy = callers.has(of) && settings.find(({ name }) => /^https?_proxy$/i.test(name));
@@ -142,7 +146,7 @@ function callsOutside(input: CompiledInput, counts: (service: Service) => boolea
   const names = input.objects
     .filter((one) => one.kind === "Service")
     .filter((one) => one.type === "ExternalName" || one.externalStore !== undefined)
-    .filter((one) => !CLUSTER_HOST.test(externalNameOf(one, input)) && counts(one))
+    .filter((service) => !CLUSTER_HOST.test(externalNameOf(service, input)) && counts(service))
     .map(nameOf);
   return (input.model.discovery?.calls ?? []).filter(
     (one) => one.fraction > 0 && names.includes(`${one.namespace}/${one.service}`),

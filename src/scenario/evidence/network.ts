@@ -70,11 +70,11 @@ export function clusterAddresses(input: CompiledInput): HostReference[] {
     .filter(
       (workload) => workload.kind === "DaemonSet" && AGENT_IMAGES.some((image) => runs(workload, image)),
     )
-    .map((one) => ({
-      referrer: `${subjectOf(one)} api`,
+    .map((workload) => ({
+      referrer: `${subjectOf(workload)} api`,
       address:
-        configuration.settingsOf(one).find(({ name }) => name === "KUBERNETES_SERVICE_HOST")?.text ?? "",
-      ...ofApi(nameText(subjectOf(one))),
+        configuration.settingsOf(workload).find(({ name }) => name === "KUBERNETES_SERVICE_HOST")?.text ?? "",
+      ...ofApi(nameText(subjectOf(workload))),
       role: "its KUBERNETES_SERVICE_HOST",
     }));
   const isSimulated = ({ isApi, host }: HostReference): boolean =>

@@ -19,6 +19,6 @@ export function workloadsOn(
     // The existing claim of a StatefulSet's pod can have another class than the template.
     const pods = object.kind === "StatefulSet" ? [...ordinals].map((suffix) => name + suffix) : [];
     const claims = [name, ...pods].flatMap((pod) => classedClaimsOf({ namespace, name: pod }, spec, table));
-    return claims.some((one) => one.className === className && counts(one)) ? subjectOf(object) : [];
+    return claims.some((claim) => claim.className === className && counts(claim)) ? subjectOf(object) : [];
   });
 }

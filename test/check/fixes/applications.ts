@@ -82,10 +82,10 @@ export function autoscaler(name: string, maxReplicas: number): string {
 
 export function manifestsOf(text: string, applications?: ApplicationsInput): Manifests {
   const documents = readYaml(text, "a.yaml", new Problems());
-  const own = { cluster: { applications: { detect: true, ...applications } } };
+  const settings = { cluster: { applications: { detect: true, ...applications } } };
   return new Manifests(
     documents,
-    clusterFacts(readWithRaw(documents, new Problems(), { products: KNOWN_PRODUCTS }), own),
+    clusterFacts(readWithRaw(documents, new Problems(), { products: KNOWN_PRODUCTS }), settings),
   );
 }
 

@@ -245,8 +245,8 @@ describe("the parameters of a StorageClass", () => {
     const topology = JSON.parse(JSON.stringify(TOPOLOGY).replaceAll('"count":1', '"count":2'));
     const spec = { topology, failures: [{ kind: "power", scope: { node: "a-w-0" }, at: "5m" }] };
     const { model, policies } = compiledOf(scenarioText(objectsOf(portworx(repl, "a,b"), ["c"]), spec));
-    const uses = policies.flatMap((one) =>
-      SIMPLIFICATIONS.survivingVolume.reliedOn(simulate(model, one, 0), NO_EVIDENCE),
+    const uses = policies.flatMap((policy) =>
+      SIMPLIFICATIONS.survivingVolume.reliedOn(simulate(model, policy, 0), NO_EVIDENCE),
     );
     expect(uses.map(({ of }) => of)).toEqual(doubted);
   });
@@ -384,8 +384,8 @@ describe("the verdict on replicated storage", () => {
       failures: [{ kind: "power", scope: { centre: "a" }, at: "10m" }],
     };
     const { model, policies } = compiledOf(scenarioText(objectsOf(portworx("2", zones), ["c"]), spec));
-    const uses = policies.flatMap((one) =>
-      SIMPLIFICATIONS.survivingVolume.reliedOn(simulate(model, one, 0), NO_EVIDENCE),
+    const uses = policies.flatMap((policy) =>
+      SIMPLIFICATIONS.survivingVolume.reliedOn(simulate(model, policy, 0), NO_EVIDENCE),
     );
     expect(uses.map(({ of }) => of)).toContain(OF);
   });

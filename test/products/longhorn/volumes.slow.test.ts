@@ -257,8 +257,8 @@ describe("the replicas of Longhorn", () => {
   ])("put the RPO in doubt only if the isolated pod is replaced: %j", (more, doubted) => {
     const spec = { ...BASE, failures: isolation(more), longhorn: { nodeDownPodDeletionPolicy: BOTH } };
     const { model, policies } = compiledOf(scenarioText(objects("3"), spec));
-    const uses = policies.flatMap((one) =>
-      SIMPLIFICATIONS.survivingVolume.reliedOn(simulate(model, one, 0), NO_EVIDENCE),
+    const uses = policies.flatMap((policy) =>
+      SIMPLIFICATIONS.survivingVolume.reliedOn(simulate(model, policy, 0), NO_EVIDENCE),
     );
     expect(uses.map(({ of }) => of)).toEqual(doubted);
   });

@@ -93,7 +93,7 @@ describe("The worse reading of a doubt", () => {
           },
         });
       const doubtIn = (version: ScenarioModel) =>
-        harmfulSettingsIn(version).find((one) => one.worse && one.setting.includes(name));
+        harmfulSettingsIn(version).find((finding) => finding.worse && finding.setting.includes(name));
       const first = compiled();
       const { of, worse, harms } = present(doubtIn(first), "it is a doubt");
       const second = compiled({ of, ...worse });

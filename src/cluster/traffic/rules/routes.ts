@@ -91,15 +91,15 @@ function rulesOnPath(routes: readonly RouteObject[], { host, path }: HttpRequest
   // If one Ingress on this host uses regular expressions, ingress-nginx treats all Ingress paths on the host
   // as regular expressions (buildLocation in template.go).
   const isOfIngress = ({ route }: MatchedRule): boolean => route.kind === "Ingress";
-  const byPattern = ofHost.some((one) => isOfIngress(one) && one.rule.match === "pattern");
-  const readAs = (one: MatchedRule): RouteRule["match"] =>
-    byPattern && isOfIngress(one) ? "pattern" : one.rule.match;
+  const byPattern = ofHost.some((entry) => isOfIngress(entry) && entry.rule.match === "pattern");
+  const readAs = (entry: MatchedRule): RouteRule["match"] =>
+    byPattern && isOfIngress(entry) ? "pattern" : entry.rule.match;
   return ofHost
-    .filter((one) => {
-      if (readAs(one) !== "pattern") return hasPath(one.rule, path);
-      const pattern = isOfIngress(one)
-        ? patternOf(`^${one.rule.path}`, "i")
-        : patternOf(`^(?:${one.rule.path})$`);
+    .filter((entry) => {
+      if (readAs(entry) !== "pattern") return hasPath(entry.rule, path);
+      const pattern = isOfIngress(entry)
+        ? patternOf(`^${entry.rule.path}`, "i")
+        : patternOf(`^(?:${entry.rule.path})$`);
       return pattern?.test(path) === true;
     })
     .sort(

@@ -8,7 +8,7 @@ export const COMMON_ROWS: readonly SettingRow[] = [
       store.rule.election !== "none" &&
       store.holders > 1 &&
       inClients(store, ({ connections }) => {
-        const [pod, ...others] = new Set(connections.map((one) => one.pod));
+        const [pod, ...others] = new Set(connections.map((connection) => connection.pod));
         const isMember = store.members.some(
           ({ workload }) => pod?.replace(/-\d{1,3}$/, "") === workload.object.metadata.name,
         );

@@ -50,7 +50,7 @@ export interface Store {
   /** The part of it that the user wrote. */
   readonly stated: ApplicationSettings;
   /** The settings of its members and of its operator's resource. */
-  readonly own: SettingsText;
+  readonly ofStore: SettingsText;
   /** Also those of its clients and of the Jobs that create its topics, indices or keyspaces. */
   readonly all: SettingsText;
   readonly clients: readonly Client[];
@@ -147,15 +147,17 @@ export function barredMembers(
   { members, holders }: Store,
   isBarred: (text: SettingsText) => boolean,
 ): Finding | undefined {
-  const own = members.filter(
+  const barredWorkloads = members.filter(
     ({ role, text }) => (role === "member" || role === "nonVoting") && isBarred(text),
   );
-  const barred = sum(own, ({ workload }) => workload.replicas);
+  const barred = sum(barredWorkloads, ({ workload }) => workload.replicas);
   if (barred === 0) return undefined;
   if (barred >= holders - 1 && members.length === 1) return withoutFailover(setting);
-  const others = members.filter((one) => !own.includes(one)).map(({ role }) => ROLES[role]);
+  const others = members.filter((member) => !barredWorkloads.includes(member)).map(({ role }) => ROLES[role]);
   // The role `replica` also takes the vote from these pods, which they keep in the real store.
-  const roles = Object.fromEntries(own.map(({ workload }) => [workload.subject, "replica" as const]));
+  const roles = Object.fromEntries(
+    barredWorkloads.map(({ workload }) => [workload.subject, "replica" as const]),
+  );
   const isValid = others.some(({ canLead }) => canLead) && others.some(({ votes }) => votes);
   return { ...fewCandidates(setting, holders - barred), worse: isValid ? { roles } : undefined };
 }

@@ -159,7 +159,12 @@ function storeOf(all: Members, rule: ApplicationSettings): Omit<Store, "rule" | 
     .filter(({ from }) => all.every(({ workload }) => workload.subject !== subjectOf(from)));
   const callers = Array.from(
     Map.groupBy(connections, ({ from }) => from),
-    ([from, own]) => ({ from, subject: subjectOf(from), text: reader.textOf(from), connections: own }),
+    ([from, ofCaller]) => ({
+      from,
+      subject: subjectOf(from),
+      text: reader.textOf(from),
+      connections: ofCaller,
+    }),
   );
   const count = (trait: "votes" | "holdsData"): number =>
     sum(all, ({ workload, role }) => (ROLES[role][trait] ? workload.replicas : 0));
@@ -167,7 +172,7 @@ function storeOf(all: Members, rule: ApplicationSettings): Omit<Store, "rule" | 
     members,
     holders: count("holdsData"),
     voters: count("votes"),
-    own: new SettingsText(members.map(({ text }) => text)),
+    ofStore: new SettingsText(members.map(({ text }) => text)),
     all: new SettingsText([
       ...[...members, ...callers].map(({ text }) => text),
       ...reader.setupJobsOf(isOwn),
