@@ -32,8 +32,8 @@ export const SIMPLIFICATION: Simplification<PartitionedStore> = {
   rank: 70,
   help: {
     description:
-      "The partitions of Cassandra, CockroachDB, Elasticsearch and ingesters always keep enough replicas. Kafka's have assumed settings where none are stated, and are placed as in KRaft mode. Its `writesStopped` is their mean.",
-    when: "The application kept its quorum without two or more of the members that hold its data. For Kafka: an assumed setting or uneven racks under ZooKeeper could decide, or only some partitions stopped.",
+      "The partitions of Cassandra, CockroachDB, Elasticsearch and ingesters always keep enough replicas. A broker's have assumed settings where none are stated. Its `writesStopped` is their mean.",
+    when: "The application kept its quorum without two or more of the members that hold its data. For a broker: an assumed setting or another assignment to uneven racks could decide, or only some partitions stopped.",
   },
   metrics: [...SERVING, ...LOST_WRITES],
   detectInModel: ({ applications = [] }) =>

@@ -7,14 +7,13 @@ import { localImports, parse, SOURCES, type SourceFile } from "./sources.ts";
 /** The files outside src/products that name a product, with the products' folders and the reason. */
 const EXCEPTIONS: readonly { paths: string[]; products: string[]; reason: string }[] = [
   {
-    reason:
-      "`kind: nginx` and `spec.longhorn` are released fields, and their settings are explained by the upstream names.",
+    reason: "`kind: nginx` and `spec.longhorn` are released fields.",
     paths: [
       "scenario/schema/entry-points.ts",
       "scenario/compile/entry-points.ts",
       "scenario/schema/storage.ts",
     ],
-    products: ["nginx", "haproxy", "envoy", "longhorn"],
+    products: ["nginx", "longhorn"],
   },
   {
     reason: "Help and examples name common products, and load no list of them.",
@@ -72,12 +71,14 @@ const EXCEPTIONS: readonly { paths: string[]; products: string[]; reason: string
 const WITHOUT_PRODUCTS = /^(?:base|engine|raft|topology|kube|policies|etcd|cluster)\//;
 
 const ANY_PRODUCT = new RegExp(PRODUCTS.map(({ names }) => names.source).join("|"), "i");
+/** The description of a field may say which products it is for. */
+const SENTENCE = /\w+ \w+ \w+/;
 const GENERIC = SOURCES.filter(({ path }) => !path.startsWith("products/"));
 
 describe("the code outside src/products", () => {
   const found = GENERIC.flatMap((file) => productsIn(file).map((product) => ({ path: file.path, product })));
 
-  it("names a product only in comments, in the manual text of a simplification, and in the listed files", () => {
+  it("names a product only in comments, in the manual text of a field or a simplification, and in the listed files", () => {
     const unlisted = found.filter(
       ({ path, product }) =>
         !EXCEPTIONS.some(({ paths, products }) => paths.includes(path) && products.includes(product)),
@@ -118,6 +119,11 @@ describe("the checks themselves", () => {
     expect(productsIn(parse("scenario/x.ts", text))).toEqual(products);
   });
 
+  it("ignore only the sentences of a schema", () => {
+    const text = 'optional(z.enum(["patroni"]), "For Kafka: the label of a rack.");';
+    expect(productsIn(parse("scenario/schema/x.ts", text))).toEqual(["patroni"]);
+  });
+
   it("ignore only the manual text of a simplification", () => {
     const text =
       'const x = { help: { description: "Kafka" }, reliedOn: (profile) => profile === "patroni" };';
@@ -138,6 +144,15 @@ function productsIn({ path, text }: SourceFile): string[] {
   if (!ANY_PRODUCT.test(text)) return [];
   const { program, comments } = parseSync(path, text);
   const prose: { start: number; end: number }[] = [...comments];
+  if (path.startsWith("scenario/schema/"))
+    new Visitor({
+      Literal(literal) {
+        if (SENTENCE.test(String(literal.value))) prose.push(literal);
+      },
+      TemplateElement(text) {
+        if (SENTENCE.test(text.value.raw)) prose.push(text);
+      },
+    }).visit(program);
   if (path.startsWith("simplifications/"))
     new Visitor({
       Property(property) {

@@ -36,7 +36,7 @@ const replication = z.strictObject({
   ),
   promoteAsync: optional(
     flag,
-    "Whether a replica that may lack acknowledged writes can be promoted automatically. It cannot with `majority`. Default: `true`, except with `sync` or `semiSync` in a profile that promotes only synchronous standbys.",
+    "Whether a replica that may lack acknowledged writes can be promoted automatically. It cannot with `majority`. Default: `true`, except for Patroni with `sync` or `semiSync`.",
   ),
 });
 
@@ -85,11 +85,11 @@ const settings = z.strictObject({
   ),
   minReplicasToWrite: optional(
     wholeNumber(1, 1000),
-    "For the election `members`: how many replicas a primary must reach (`min-replicas-to-write`).",
+    "For the election `members`: how many replicas a primary must reach, as in Redis.",
   ),
   election: optional(
     oneOf(["members", "operator", "lease", "none"]),
-    "For `primary`: what replaces a lost primary. `members`: a quorum of the members. `operator`: an operator, once the primary's pod is not Ready in the API. `lease`: the member that gets a lock in the Kubernetes API. `none`: nothing. A store with a master for each shard takes `members` or `none`.",
+    "For `primary`: what replaces a lost primary. `members`: a quorum of the members. `operator`: an operator, once the primary's pod is not Ready in the API. `lease`: the member that gets a lock in the Kubernetes API. `none`: nothing. Redis Cluster takes `members` or `none`.",
     "members",
   ),
   operator: optional(
@@ -137,7 +137,7 @@ const settings = z.strictObject({
   replicaLabel: optional(labels, "The labels, as `key=value`, that the application puts on its other pods."),
   clients: optional(
     oneOf(["service", "direct"]),
-    "How clients find the pods. `service`: through the Service's endpoints. `direct`: they ask the application for its members and its leader. Default: `direct` for `primary` if no Service selects `primaryLabel`, otherwise `service`.",
+    "How clients find the pods. `service`: through the Service's endpoints. `direct`: they ask the application, as Kafka, MongoDB and Sentinel clients do. Default: `direct` for `primary` if no Service selects `primaryLabel`, otherwise `service`.",
   ),
   primaryIn: optional(
     z.array(name).min(1),
@@ -146,7 +146,7 @@ const settings = z.strictObject({
   replication: optional(replication, "For `primary`: how writes reach the replicas. Default: `async`."),
   unreplicatedWrites: optional(
     duration,
-    "For `primary` and for a broker with partitions: how much of its last writes a failed leader loses, because some clients wait for no replica, as with `acks=1` or `w=1`. Default: the replicas' `lag` if the manifests have such a client, otherwise `0s`.",
+    "For `primary` and Kafka: how much of its last writes a failed leader loses, because some clients wait for no replica, as with `acks=1` or `w=1`. Default: the replicas' `lag` if the manifests have such a client, otherwise `0s`.",
   ),
   readiness: optional(
     oneOf(["alone", "peer", "quorumAtStart", "quorum"]),
@@ -163,11 +163,11 @@ const settings = z.strictObject({
   ),
   rackLabel: optional(
     z.string().min(1),
-    "For a broker with partitions: the node label whose value is its `broker.rack`, such as `topology.kubernetes.io/zone`. Default: what the manifests say.",
+    "For Kafka: the node label whose value is a broker's `broker.rack`, such as `topology.kubernetes.io/zone`. Default: what the manifests say.",
   ),
   topics: optional(
     z.array(topic),
-    "For a broker with partitions: the topics with settings of their own. Requests use the topic that a failure harms most. One with the brokers' defaults counts too, if `default.replication.factor` is set or all of these are internal. Default: the topics that are custom resources, and the internal topics whose settings the manifests state.",
+    "For Kafka: the topics with settings of their own. Requests use the topic that a failure harms most. One with the brokers' defaults counts too, if `default.replication.factor` is set or all of these are internal. Default: the KafkaTopics, and the internal topics whose settings the manifests state.",
   ),
   configuration: optional(
     z.record(
@@ -176,7 +176,7 @@ const settings = z.strictObject({
         error: "expected a duration, a size, a whole number up to 1000, true or false",
       }),
     ),
-    "The application's own settings, such as `ttl: 20s`, from which a built-in profile computes its times. Default: what the manifests say, or else the application's defaults.",
+    "The application's own settings, such as Patroni's `ttl: 20s`, from which a built-in profile computes its times. Default: what the manifests say, or else the application's defaults.",
   ),
 });
 

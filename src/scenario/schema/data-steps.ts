@@ -25,7 +25,7 @@ export const dataSteps = {
       "Stops the members of an application or of etcd in a location, even if they cannot be reached. They accept no writes until `rebuildReplica` or, for etcd, until `addMember` or `restore`.",
     ),
   promoteReplica: located.describe(
-    "Makes the most up-to-date replica in a location the primary, as in a manual failover. The writes that it lacks are lost. In a standby cluster, it makes that cluster the primary one.",
+    "Makes the most up-to-date replica in a location the primary (patronictl failover). The writes that it lacks are lost. In a standby cluster, it makes that cluster the primary one.",
   ),
   relaxReplication: application.describe(
     "Makes an application's replication asynchronous, so that its primary accepts writes without a replica. If it already is, nothing changes.",
@@ -43,5 +43,7 @@ export const dataSteps = {
   switchover: z
     .strictObject({ of, to: location })
     .optional()
-    .describe("Hands the primary's role to a replica that has caught up. Writes pause, and none is lost."),
+    .describe(
+      "Hands the primary's role to a replica that has caught up (patronictl switchover). Writes pause, and none is lost.",
+    ),
 };

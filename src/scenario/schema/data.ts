@@ -12,7 +12,7 @@ const copies = z.strictObject({
   lag: optional(duration, "For `async`: the replication lag.", "1s"),
   timeout: optional(
     positiveDuration,
-    "For `semiSync`: how long the primary waits for the replica (`rpl_semi_sync_source_timeout`).",
+    "For `semiSync`: how long the primary waits for the replica (MySQL `rpl_semi_sync_source_timeout`).",
     "10s",
   ),
 });
@@ -34,7 +34,7 @@ const backup = z.strictObject({
   pointInTime: optional(
     z.strictObject({
       archiveEvery: positiveDuration.describe(
-        "The interval at which the log is archived (`archive_timeout`).",
+        "The interval at which the log is archived (PostgreSQL `archive_timeout`).",
       ),
       replay: duration.describe(
         "The time to replay the log of one whole interval `every`. It is added to `restore`.",
@@ -47,7 +47,7 @@ const backup = z.strictObject({
 const delayedReplica = z.strictObject({
   in: locationName.describe("The centre or site of the replica."),
   delay: positiveDuration.describe(
-    "How late it applies the log (`recovery_min_apply_delay`). The step `restoreData` must start within this time from the beginning of the damage.",
+    "How late it applies the log (PostgreSQL `recovery_min_apply_delay`). The step `restoreData` must start within this time from the beginning of the damage.",
   ),
   restore: duration.describe("The time to roll it forward to just before the damage, and to make it serve."),
 });
@@ -55,7 +55,7 @@ const delayedReplica = z.strictObject({
 const acrossClusters = z.strictObject({
   primary: optional(
     locationName,
-    "The cluster that accepts the writes when the run starts. Default: the first that has pods of the application, and whose operator's resource describes no standby.",
+    "The cluster that accepts the writes when the run starts. Default: the first that has pods of the application, and no replica cluster of CloudNativePG.",
   ),
   mode: optional(
     oneOf(["async", "sync", "none", "independent"]),

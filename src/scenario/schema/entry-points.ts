@@ -126,7 +126,7 @@ export const entryPoint = z.strictObject({
   ),
   advert: optional(
     positiveDuration,
-    "For `vrrp`: the interval between advertisements (keepalived `advert_int`). On `nodes`, the manifests of the product that announces the address replace the default.",
+    "For `vrrp`: the interval between advertisements (keepalived `advert_int`). On `nodes`, a third of kube-vip's or Cilium's Lease replaces the default, and so does 3s with MetalLB's L2Advertisement.",
     ENTRY_POINT_DEFAULTS.advert,
   ),
   preempt: optional(
@@ -136,12 +136,12 @@ export const entryPoint = z.strictObject({
   ),
   followsEndpoints: optional(
     flag,
-    "For `vrrp` and `bgp` on `nodes`: whether only nodes with a pod announce the address of a Service that has `externalTrafficPolicy: Local`. Set `false` for keepalived or BIRD without a `check`, whose nodes without a pod drop the requests.",
+    "For `vrrp` and `bgp` on `nodes`: whether only nodes with a pod announce the address of a Service that has `externalTrafficPolicy: Local`, as with MetalLB and kube-vip's `svc_election`. Set `false` for keepalived or BIRD without a `check`, whose nodes without a pod drop the requests.",
     true,
   ),
   hold: optional(
     positiveDuration,
-    "For `bgp`: the hold time, after which a silent peer's routes are withdrawn. On `nodes`, the manifests of the product that announces the address replace the defaults of `hold` and `bfd`.",
+    "For `bgp`: the hold time, after which a silent peer's routes are withdrawn. On `nodes`, MetalLB's BGPPeer and BFDProfile replace the defaults of `hold` and `bfd`.",
     ENTRY_POINT_DEFAULTS.hold,
   ),
   bfd: optional(

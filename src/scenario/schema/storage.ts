@@ -12,11 +12,11 @@ const storage = z.strictObject({
   ...placedStore.shape,
   centres: optional(
     placedStore.shape.centres,
-    "The centre of each replica, beginning with the primary. `election` then defaults to the rule of a known product, or else to `quorum`. Default: what the parameters of a storage product or a regional cloud disk allow.",
+    "The centre of each replica, beginning with the primary. `election` then defaults to the rule of a known product, or else to `quorum`. Default: what the parameters of Portworx, Longhorn or a regional cloud disk allow.",
   ),
   access: optional(
     oneOf(["anywhere", "replicaCentres", "local"]),
-    "With `centres`: which nodes can use a volume. `replicaCentres`: those in a centre with a replica, also through another replica (uniform host access). `local`: only while their own replica works. Default: `anywhere` for network file systems and the storage systems among the products, and otherwise `replicaCentres`.",
+    "With `centres`: which nodes can use a volume. `replicaCentres`: those in a centre with a replica, also through another replica (uniform host access). `local`: only while their own replica works. Default: `anywhere` for Ceph, Portworx, Longhorn and network file systems, and otherwise `replicaCentres`.",
   ),
 });
 

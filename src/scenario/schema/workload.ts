@@ -367,7 +367,7 @@ export const workload = z.strictObject({
   ),
   nativeSidecars: optional(
     z.boolean(),
-    "Whether a service mesh injects its proxy as a native sidecar, unless an annotation of the pod chooses. Default: what the pods, the nodes or the mesh's version show, and otherwise true.",
+    "Whether Istio or Linkerd injects its proxy as a native sidecar, unless an annotation of the pod chooses. Default: what the pods, the nodes or the mesh's version show, and otherwise true.",
   ),
   initContainers: optional(
     z.array(initContainer),
