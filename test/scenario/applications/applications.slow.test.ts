@@ -48,20 +48,11 @@ function sentinel(downAfterMs: number) {
 
 describe("detection", () => {
   it("has built-in profiles that are valid profile files", () => {
-    for (const {
-      name,
-      mechanism: _,
-      commit: _commit,
-      replicationTimeoutUs: _timeout,
-      rank: _rank,
-      settingRows: _settingRows,
-      peerProbe: _peerProbe,
-      copiesOf: _copiesOf,
-      hasShardMasters: _hasShardMasters,
-      assumedLayout: _assumedLayout,
-      adjustable: _adjustable,
-      ...spec
-    } of BUILT_IN_PROFILES) {
+    for (const { name, ...members } of BUILT_IN_PROFILES) {
+      // The compiler checks the members that only a built-in profile can have.
+      const spec = Object.fromEntries(
+        Object.entries(members).filter(([key]) => key in applicationProfile.shape.spec.shape),
+      );
       applicationProfile.parse({
         apiVersion: "seatrial.dev/v1alpha1",
         kind: "ApplicationProfile",
