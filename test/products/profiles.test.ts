@@ -29,7 +29,11 @@ function compiledWith(profile: string): object {
     ...lose("a"),
     applications: { rules: [{ of: DB, profile }] },
   });
-  const applications = model.applications?.map((application) => ({ ...application, profile: undefined }));
+  const applications = model.applications?.map((application) => ({
+    ...application,
+    profile: undefined,
+    product: undefined,
+  }));
   return { ...model, applications, assumptions, traits: storeTraits(model) };
 }
 

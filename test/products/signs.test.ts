@@ -1,13 +1,8 @@
 /** Checks that the signs of the products do not collide, because none of them can see the others. */
 import { describe, expect, it } from "vitest";
+import { isProfileOfCache } from "../../src/scenario/applications/product-of-profile.ts";
 import { BUILT_IN_PROFILES } from "../../src/scenario/applications/registry.ts";
-import {
-  ALL_SIGNS,
-  anySign,
-  isProfileOfCache,
-  PROFILE_SIGNS,
-  STORE_SIGNS,
-} from "../../src/scenario/applications/signs.ts";
+import { ALL_SIGNS, anySign, PROFILE_SIGNS, STORE_SIGNS } from "../../src/scenario/applications/signs.ts";
 
 const repeated = <Value>(values: readonly Value[]): Value[] =>
   values.filter((value, index) => values.indexOf(value) !== index);

@@ -76,7 +76,7 @@ describe("lost writes", () => {
     [
       "a smart shutdown",
       /smartShutdownTimeout/,
-      [{ ...row("twoWriters"), facts: { isSmartShutdown: true } }],
+      [{ ...row("twoWriters"), facts: { isSmartShutdown: true, products: ["cloudnativepg"] } }],
       {},
     ],
     ["two writers after a manual action", /^Fence .*members/, [row("twoWriters"), row("intervention")], {}],

@@ -29,6 +29,8 @@ export interface CauseFacts {
   /** Set if connections have no lifetime, so that only a restart of their clients ends them. */
   readonly needsRestart?: true;
   readonly storeTrait?: StoreTrait;
+  /** The folders in src/products of the object, as a store or an entry point, and of its volume. Only they are asked for advice. */
+  readonly products?: readonly string[];
   /** The object's product can fail over, but this setting keeps it from that. */
   readonly noFailoverSetting?: string;
   /** The object was failing over, and waits this long on purpose before it does. */

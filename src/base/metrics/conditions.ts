@@ -314,6 +314,8 @@ export interface ConditionFacts {
   readonly storage?: StorageFault;
   /** For the condition `twoWriters`: set if only the open sessions of a primary that was shutting down wrote. */
   readonly isSmartShutdown?: true;
+  /** With `isSmartShutdown`: the folder of the store in src/products, which is asked for advice. */
+  readonly products?: readonly string[];
   /** For the condition `dataDamaged`. */
   readonly damage?: DamageFacts;
   /** For the condition `noSpace`. */

@@ -22,6 +22,8 @@ export interface StorageFault {
   readonly reason: keyof typeof REASONS;
   /** For `noQuorum`: a centre in which the witness of two replicas would have kept it. */
   readonly witnessIn?: string;
+  /** For the faults of an NFS server: the folder of the storage system in src/products, which is asked for advice. */
+  readonly product?: string;
 }
 
 export function storageFaultText({ of, reason }: StorageFault): string {
@@ -34,6 +36,6 @@ export function storageCause(workload: string, storage: StorageFault): Cause {
     object: workload,
     effect: "direct",
     detail: storageFaultText(storage),
-    facts: { storage },
+    facts: { storage, ...(storage.product && { products: [storage.product] }) },
   };
 }

@@ -144,7 +144,7 @@ export class Rivals {
 
   rows(): ConditionRow[] {
     const { sim, model } = this.#core;
-    const { name: of, writesPerSecond } = this.#model;
+    const { name: of, writesPerSecond, product } = this.#model;
     return this.#allPeriods
       .filter(({ fromUs, untilUs }) => untilUs !== fromUs)
       .map(({ fromUs, untilUs, centre, isSmartShutdown }) => ({
@@ -156,7 +156,7 @@ export class Rivals {
         fromUs,
         untilUs,
         detail: model.topology.centres[centre]?.name ?? "",
-        ...(isSmartShutdown && { facts: { isSmartShutdown } }),
+        ...(isSmartShutdown && { facts: { isSmartShutdown, ...(product && { products: [product] }) } }),
       }));
   }
 

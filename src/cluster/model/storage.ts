@@ -17,6 +17,8 @@ export interface StorageModel {
 
 /** The NFS servers of the ReadWriteMany volumes of one class in one cluster. */
 export interface ShareManagerModel extends Pick<StorageModel, "of" | "className" | "cluster"> {
+  /** The folder of the storage system in src/products. */
+  readonly product: string;
   /** The nodes that may run them. */
   readonly nodes: readonly number[];
   readonly hasFastFailover: boolean;

@@ -28,7 +28,7 @@ import { orderedWaitFacts } from "./ordered-waits.ts";
 import { moverBetweenClusters, partitionFacts } from "./partition-facts.ts";
 import { type ConstrainedPod, Placements } from "./placement.ts";
 import { safeguardsOf } from "./safeguards.ts";
-import { failoverFacts, storeTraits } from "./store-traits.ts";
+import { failoverFacts, productsBySubject, storeTraits } from "./store-traits.ts";
 import { timerFacts } from "./timer-facts.ts";
 
 type PlacementFacts = Pick<CauseFacts, "placement" | "operator">;
@@ -80,6 +80,7 @@ function factFinder(
   const bySubject = new Map(objects.map((object) => [subjectOf(object), object]));
   const stores = new Set(model.unreplicatedStores);
   const traits = storeTraits(model);
+  const products = productsBySubject(model);
   const autoscalers = new Map(objects.map((object) => [scaleTargetOf(object), object]));
   const forOnePod = new Set(
     objects.filter((one) => one.kind === "Service" && selectsOnePod(one)).map(subjectOf),
@@ -167,6 +168,8 @@ function factFinder(
     const partition = row.facts?.partition;
     const safeguards = safeguardsOf(row, model, bySubject);
     return {
+      // The fault of a volume names its own product, which the workload's other volumes need not share.
+      ...(products.has(row.object) && { products: products.get(row.object) ?? [] }),
       ...row.facts,
       ...(safeguards.length > 0 && { safeguards }),
       ...(stores.has(row.object) && { holdsData: true }),

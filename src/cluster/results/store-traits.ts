@@ -3,7 +3,7 @@
 import type { CauseFacts, StoreTrait } from "../../base/metrics/cause-facts.ts";
 import type { CauseRow } from "../../base/metrics/causes.ts";
 import { parseSubject } from "../../base/metrics/subject.ts";
-import { deletesPodsOf } from "../../kube/api/storage.ts";
+import { deletesPodsOf, type StorageClass } from "../../kube/api/storage.ts";
 import { usersOfClass } from "../../kube/rules/storage-class-users.ts";
 import { quorumOf, ROLES } from "../applications/rules/model.ts";
 import { majorityOf } from "../applications/rules/quorum.ts";
@@ -17,15 +17,7 @@ export function storeTraits({
   placedStores = [],
 }: Model): Map<string, StoreTrait> {
   const traits = new Map<string, StoreTrait>();
-  for (const storageClass of objects) {
-    if (storageClass.kind !== "StorageClass" || storageClass.podDeletion === undefined) continue;
-    for (const user of usersOfClass(storageClass, objects)) {
-      const ownerKind = parseSubject(user).kind === "statefulset" ? "StatefulSet" : "ReplicaSet";
-      if (storageClass.isOnNodeOfPod) traits.set(user, "singleReplica");
-      else if (traits.get(user) !== "singleReplica")
-        traits.set(user, deletesPodsOf(storageClass, ownerKind) ? "releasedVolume" : "releasableVolume");
-    }
-  }
+  for (const [user, { trait }] of decidingVolumes(objects)) if (trait) traits.set(user, trait);
   for (const application of applications) {
     const { name, adjustable, members, replication } = application;
     const replicas = members.reduce((sum, one) => sum + (ROLES[one.role].holdsData ? one.replicas : 0), -1);
@@ -41,6 +33,50 @@ export function storeTraits({
     if (centres.length === 1 && standby === undefined && election === "none")
       traits.set(name, "singleInstance");
   return traits;
+}
+
+/** Returns the folders in src/products that each workload and entry point belongs to, by its subject. */
+export function productsBySubject({ objects, applications = [], network }: Model): Map<string, string[]> {
+  const products = new Map<string, string[]>();
+  const add = (subject: string, product: string | undefined): void => {
+    if (product !== undefined) products.getOrInsert(subject, []).push(product);
+  };
+  for (const { members, product } of applications) for (const { workload } of members) add(workload, product);
+  for (const [user, { product }] of decidingVolumes(objects)) add(user, product);
+  for (const { name, announcingProduct } of network.entryPoints ?? [])
+    add(`entryPoint/${name}`, announcingProduct);
+  return products;
+}
+
+interface Volume {
+  readonly product: string | undefined;
+  readonly trait: StoreTrait | undefined;
+}
+
+/** Returns the volume of each workload that the advice is about: one with a single replica, or else the last one with a trait. */
+function decidingVolumes(objects: Model["objects"]): Map<string, Volume> {
+  const volumes = new Map<string, Volume>();
+  for (const storageClass of objects) {
+    if (storageClass.kind !== "StorageClass") continue;
+    if (!storageClass.replicas && !storageClass.isOnNodeOfPod && !storageClass.podDeletion) continue;
+    for (const user of usersOfClass(storageClass, objects)) {
+      const volume = { product: storageClass.replicas?.product, trait: volumeTrait(storageClass, user) };
+      if (precedenceOf(volume) >= precedenceOf(volumes.get(user))) volumes.set(user, volume);
+    }
+  }
+  return volumes;
+}
+
+function volumeTrait(storageClass: StorageClass, user: string): StoreTrait | undefined {
+  if (storageClass.isOnNodeOfPod) return "singleReplica";
+  if (storageClass.podDeletion === undefined) return undefined;
+  const ownerKind = parseSubject(user).kind === "statefulset" ? "StatefulSet" : "ReplicaSet";
+  return deletesPodsOf(storageClass, ownerKind) ? "releasedVolume" : "releasableVolume";
+}
+
+function precedenceOf(volume: Volume | undefined): number {
+  if (volume?.trait === undefined) return 0;
+  return volume.trait === "singleReplica" ? 2 : 1;
 }
 
 /** Returns the store's own setting that has held up its failover. */

@@ -45,14 +45,14 @@ export class ShareManager {
 
   /** Without `centre`, returns why the server serves no centre that has the control plane. */
   faultIn(centre?: number): StorageFault | undefined {
-    const { of, hasFastFailover } = this.model;
+    const { of, product, hasFastFailover } = this.model;
     const { network, api, sim } = this.#core;
-    if (this.#hosts.size === 0) return { of, reason: "noServerNode" };
+    if (this.#hosts.size === 0) return { of, product, reason: "noServerNode" };
     const isCutOff = centre !== undefined && this.#centres.some((one) => !network.connected(centre, one));
     const isFailingOver = this.#isLost || sim.now < this.#servesFromUs;
-    if (isCutOff && !(isFailingOver && api.writable(centre))) return { of, reason: "serverCutOff" };
+    if (isCutOff && !(isFailingOver && api.writable(centre))) return { of, product, reason: "serverCutOff" };
     return isFailingOver
-      ? { of, reason: hasFastFailover ? "fastServerFailover" : "serverFailover" }
+      ? { of, product, reason: hasFastFailover ? "fastServerFailover" : "serverFailover" }
       : undefined;
   }
 

@@ -39,7 +39,10 @@ export interface PersistentVolumeClaim {
   readonly phase?: "Pending" | "Bound" | "Lost";
 }
 
-/** What the name of a provisioner or a CSI driver shows. A volume that the simulation provisions leaves these to its class. */
+/**
+ * What the name of a provisioner or a CSI driver shows. For a claim that the input binds to a volume, the volume's traits apply,
+ * and otherwise those of the class. The volumes that the scheduler provisions have none, because attaching reads only the input.
+ */
 export interface DriverTraits {
   /** Set for a network file system, and for block storage that the cluster replicates itself. No cloud attaches these. */
   readonly isNetworkStorage?: true;

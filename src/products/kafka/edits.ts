@@ -1,8 +1,6 @@
 /** How the fixes change the settings of Kafka's producers. */
-import type { ProductEdits, StoreEdits } from "../../remedies/fixes/product-edits.ts";
+import type { ProductEdits } from "../../remedies/fixes/product-edits.ts";
 
-const BROKERS: StoreEdits = {
-  acknowledgement: { setting: "acks", pattern: "acks", weak: /^[01]$/, strong: "all" },
+export const EDITS: ProductEdits = {
+  allProfiles: { acknowledgement: { setting: "acks", pattern: "acks", weak: /^[01]$/, strong: "all" } },
 };
-
-export const EDITS: ProductEdits = { profiles: { kafka: BROKERS, "kafka-zookeeper": BROKERS } };

@@ -8,7 +8,7 @@ export const ADVICE: ProductAdvice = {
   moreVolumeCopies: fix("longhornReplicas"),
 };
 
-/** Returns how to get a volume of Longhorn off a lost node sooner, or undefined for any other. */
+/** Returns how to get a volume off a lost node sooner. */
 function releaseVolume({ object: workload, facts: { storeTrait: trait } }: Words): Remedies | undefined {
   if (trait === "singleReplica")
     return fix(

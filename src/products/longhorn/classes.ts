@@ -5,7 +5,7 @@ import type { Field } from "../../kube/read/field.ts";
 import type { StorageTraits } from "../../kube/read/storage-driver.ts";
 import type { DeletionPolicy, LonghornSettings } from "./settings.ts";
 
-const PRODUCT = "longhorn";
+export const PRODUCT = "longhorn";
 
 /** Source: handlePodDeletionIfNodeDown in longhorn-manager. */
 const POD_DELETION: PodDeletion = {

@@ -9,7 +9,7 @@ import { workloadsOn } from "../../scenario/storage/class-workloads.ts";
 import type { ClassContext, ProductStorage } from "../../scenario/storage/product-storage.ts";
 import { lastVolumeRule } from "../../scenario/storage/replica-sets.ts";
 import { clusterOfCentre } from "../../topology/topology.ts";
-import { settingsOf, withSettings } from "./classes.ts";
+import { PRODUCT, settingsOf, withSettings } from "./classes.ts";
 import type { LonghornSettings } from "./settings.ts";
 
 /** The setting "Engine to Replica Timeout". */
@@ -89,7 +89,7 @@ function shareManagerOf(
   }
   assumeFact(context, `${subject} is on a node that fails`, "longhorn.shareManagerNodeSelector", workloads);
   const hasFastFailover = settings.rwxVolumeFastFailover === true;
-  return { of: `storageclass/${className}`, className, cluster, nodes, hasFastFailover };
+  return { of: `storageclass/${className}`, product: PRODUCT, className, cluster, nodes, hasFastFailover };
 }
 
 /** Longhorn turns the class's `allowedTopologies` into the node affinity of its share-manager pods. */

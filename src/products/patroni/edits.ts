@@ -12,7 +12,7 @@ import type { Store } from "../../remedies/fixes/store.ts";
 import { DETECTION_FACTOR, SHORTER_TIMERS, shorterDetection } from "../../remedies/fixes/stores/detection.ts";
 import type { Edit } from "../../remedies/manifests/edits.ts";
 import { durationUs } from "../../scenario/scalars.ts";
-import { SYNCHRONOUS_COMMIT } from "../postgresql/edits.ts";
+import { STAND_IN_PRODUCTS, SYNCHRONOUS_COMMIT } from "../postgresql/edits.ts";
 import {
   configurationEdits,
   configurationSteps,
@@ -43,6 +43,7 @@ export const EDITS: ProductEdits = {
   },
   // A rule without a profile can describe a store that Patroni manages.
   otherStores: { failsafe, quorumCommit },
+  otherProducts: STAND_IN_PRODUCTS,
   replicatedForm: {
     image: /^(postgres(ql)?|postgis|pgvector|timescaledb)\d*$/,
     port: 5432,

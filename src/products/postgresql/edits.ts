@@ -16,10 +16,38 @@ export const SYNCHRONOUS_COMMIT: Acknowledgement = {
   strong: "on",
 };
 
+/**
+ * A rule can name one of these products' profiles and override how it elects and replicates, and so describe PostgreSQL under
+ * Patroni. Such a store gets their settings. The list is closed: a new product states the settings that it has in its own edits.ts.
+ */
+export const STAND_IN_PRODUCTS: readonly string[] = [
+  "cassandra",
+  "cloudnativepg",
+  "cockroachdb",
+  "consul",
+  "elasticsearch",
+  "etcd",
+  "galera",
+  "kafka",
+  "loki",
+  "minio",
+  "mongodb",
+  "mysql",
+  "nats",
+  "patroni",
+  "postgresql",
+  "rabbitmq",
+  "redis",
+  "repmgr",
+  "vault",
+  "zookeeper",
+];
+
 export const EDITS: ProductEdits = {
   profiles: { "postgresql-replication": { replication: synchronousStandbys } },
   // Many managers run PostgreSQL, and no other database has a setting of this name.
   otherStores: { acknowledgement: SYNCHRONOUS_COMMIT },
+  otherProducts: STAND_IN_PRODUCTS,
   corrections: [
     {
       setting: /^synchronous_commit=/,

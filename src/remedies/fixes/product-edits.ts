@@ -20,8 +20,12 @@ export interface ProductEdits {
   readonly resources?: Readonly<Record<string, ResourceEdits>>;
   /** By the name of a profile. */
   readonly profiles?: Readonly<Record<string, StoreEdits>>;
-  /** For a store whose own product does not have the setting, or is not known. Only one product may supply each setting. */
+  /** For all its profiles, and for a user's profile whose name begins with the product's. `profiles` overrides it. */
+  readonly allProfiles?: StoreEdits;
+  /** For a store without a product's built-in profile, which could be this product. Only one product may supply each setting. */
   readonly otherStores?: StoreEdits;
+  /** The folders of the products whose stores get `otherStores` too, unless they have that setting themselves. */
+  readonly otherProducts?: readonly string[];
   readonly corrections?: readonly Correction[];
   readonly replicatedForm?: ReplicatedForm;
   readonly traffic?: TrafficEdits;

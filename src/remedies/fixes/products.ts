@@ -1,13 +1,14 @@
 /** Finds what the products say about editing a store. A product's edits.ts must not import this file, which loads it. */
 import { EDITS_BY_PRODUCT } from "../../products/lists/edits.ts";
+import { productOfProfile } from "../../scenario/applications/product-of-profile.ts";
 import type { Edit } from "../manifests/edits.ts";
 import type { Correction, ProductEdits, ReplicatedForm, ResourceEdits, StoreEdits } from "./product-edits.ts";
 import type { Store } from "./store.ts";
 
-const PRODUCTS: readonly ProductEdits[] = Object.values(EDITS_BY_PRODUCT);
+const BY_PRODUCT: Readonly<Record<string, ProductEdits>> = EDITS_BY_PRODUCT;
+const PRODUCTS = Object.values(BY_PRODUCT);
 const BY_RESOURCE = new Map(PRODUCTS.flatMap(({ resources = {} }) => Object.entries(resources)));
 const BY_PROFILE = new Map(PRODUCTS.flatMap(({ profiles = {} }) => Object.entries(profiles)));
-const FOR_OTHER_STORES = PRODUCTS.flatMap(({ otherStores }) => otherStores ?? []);
 
 export const CORRECTIONS: readonly Correction[] = PRODUCTS.flatMap(({ corrections = [] }) => corrections);
 
@@ -21,14 +22,21 @@ export const TRAFFIC_EDITS = PRODUCTS.flatMap(({ traffic }) => traffic ?? []);
 export function editsOf({ application, targets }: Store): StoreEdits {
   return Object.assign(
     {},
-    ...FOR_OTHER_STORES,
+    ...editsForOtherStore(application.product),
     editsOfProfile(application.profile),
     ...targets.map(({ source }) => editsOfResource(source?.key)),
   );
 }
 
 export function editsOfProfile(profile = ""): StoreEdits {
-  return BY_PROFILE.get(profile) ?? {};
+  return { ...BY_PRODUCT[productOfProfile(profile) ?? ""]?.allProfiles, ...BY_PROFILE.get(profile) };
+}
+
+/** A store whose product is known gets another product's edits only if that one lists it. */
+function editsForOtherStore(product: string | undefined): StoreEdits[] {
+  return PRODUCTS.filter(
+    ({ otherProducts = [] }) => product === undefined || otherProducts.includes(product),
+  ).flatMap(({ otherStores }) => otherStores ?? []);
 }
 
 /** `key` is that of a written object, which begins with its `Kind.group`. */

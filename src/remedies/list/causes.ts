@@ -5,7 +5,7 @@ import type { CauseKindName } from "../../base/metrics/cause-kinds.ts";
 import { durationText } from "../../base/units/duration-text.ts";
 import { partitionRemedies } from "./partitions.ts";
 import { lostPods, protect, replicate, spareReplicas } from "./pods.ts";
-import { productAdvice } from "./products.ts";
+import { adviceOfAllProducts } from "./products.ts";
 import { fix, notSimulated, type Remedies, unlessSet, type Words, worded } from "./remedy.ts";
 import { avoidNetwork, entryPointAdvice, keepLocal, retry, soonerMove } from "./requests.ts";
 import { storageAdvice } from "./storage.ts";
@@ -66,7 +66,7 @@ export const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => Re
   ejected: () =>
     fix(
       "milderEjection",
-      `shorten the proxy's ejection time (${productAdvice((product) => product.ejectionSetting).join(", ")}), or let it tolerate more errors`,
+      `shorten the proxy's ejection time (${adviceOfAllProducts((product) => product.ejectionSetting).join(", ")}), or let it tolerate more errors`,
     ),
   deadTarget: ({ object }) => [
     fix("fasterChecks", `give ${object} faster health checks, and let clients retry on another address`),

@@ -100,11 +100,11 @@ function remediesOfRoot<Kind extends Root["kind"]>(
   words: Words,
 ): Remedies {
   const kind: Kind = root.kind;
-  const [ofProduct] = productAdvice((product) => product.roots?.[kind]?.(root, words));
+  const [ofProduct] = productAdvice(words.facts, (product) => product.roots?.[kind]?.(root, words));
   return ofProduct ?? ROOT_REMEDIES[kind](root, words);
 }
 
 function remediesOfCause(kind: Cause["kind"], words: Words): Remedies {
-  const [ofProduct] = productAdvice((product) => product.causes?.[kind]?.(words));
+  const [ofProduct] = productAdvice(words.facts, (product) => product.causes?.[kind]?.(words));
   return ofProduct ?? CAUSE_REMEDIES[kind](words);
 }

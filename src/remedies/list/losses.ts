@@ -10,7 +10,7 @@ import type { DataStorage } from "../../cluster/applications/rules/model.ts";
 import type { DiagnosedRun } from "../../outages/diagnosis/types.ts";
 import type { StoreTraits, SyncStore } from "../../outages/store-traits.ts";
 import { damageLossRemedies, worstDamage } from "./damage.ts";
-import { productAdvice, productExamples } from "./products.ts";
+import { adviceOfAllProducts, productAdvice, productExamples } from "./products.ts";
 import { quorumAdvice } from "./quorum.ts";
 import { fix, notSimulated, type Remedies, textOf, worded } from "./remedy.ts";
 
@@ -79,7 +79,7 @@ export function lossOf(of: string, isTotal: boolean, run: DiagnosedRun, stores: 
       worded(
         `${storage === "volume" ? "Keep" : `${CLAIM}, and`} a replica where this failure does not reach.`,
         [
-          storage === "volume" ? productAdvice((product) => product.moreVolumeCopies) : fix("claim"),
+          storage === "volume" ? adviceOfAllProducts((product) => product.moreVolumeCopies) : fix("claim"),
           fix("replicas"),
           fix("replicatedStore"),
           fix("spanningStorage"),
@@ -151,14 +151,12 @@ function twoWriters(of: string, conditions: readonly ConditionRow[], stores: Sto
   const shutdown = rows.find(({ facts }) => facts?.isSmartShutdown);
   if (shutdown !== undefined) {
     const sentence = `The isolated primary of ${name} in ${shutdown.detail} let its open sessions write while it shut down.`;
-    const settings = productAdvice((product) => product.fastShutdown).join(" ");
+    const settings = productAdvice(shutdown.facts ?? {}, (product) => product.fastShutdown);
+    const advice = [...settings, "To lose no writes, replicate synchronously."].join(" ");
     return (
       byAsyncSetting(of, sentence, stores) ?? [
         sentence,
-        worded(`${settings} To lose no writes, replicate synchronously.`, [
-          fix("smartShutdown"),
-          fix("syncReplication"),
-        ]),
+        worded(advice, [fix("smartShutdown"), fix("syncReplication")]),
       ]
     );
   }

@@ -8,7 +8,7 @@ const MORE_BROKERS = "add brokers that do not fail together with these, and give
 export function partitionRemedies(facts: CauseFacts): Remedies {
   if (facts.outage === "membersCutOff")
     return fix("rerouting", "route around the failed link, with topology.routing");
-  const [settings] = productAdvice((product) => product.partitionSettings?.(facts, MORE_BROKERS));
+  const [settings] = productAdvice(facts, (product) => product.partitionSettings?.(facts, MORE_BROKERS));
   if (settings !== undefined) return settings;
   const brokers = facts.partitions?.of;
   return worded(MORE_BROKERS, [

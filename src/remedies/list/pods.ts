@@ -59,7 +59,7 @@ export function secondReplica(words: Words): Remedies {
     return [fix("unpin", `let ${words.object} run on more nodes`), fix("nodes")];
   if (words.kind === "pod")
     return fix("ownedPod", `replace ${words.object} with a Deployment of at least 2 replicas`);
-  const [release] = productAdvice((product) => product.releaseVolume?.(words));
+  const [release] = productAdvice(words.facts, (product) => product.releaseVolume?.(words));
   if (release && (words.facts.holdsData || words.kind === "statefulset"))
     return [release, fix("replicatedStore")];
   if (words.facts.holdsData)

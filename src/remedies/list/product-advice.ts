@@ -2,8 +2,9 @@
  * The form of src/products/NAME/advice.ts, in which a product words the remedies that exist only for it. They can name the
  * product's own fixes (src/products/NAME/fixes.ts) as well as the generic ones. Reports load this file, so it must not import a fix.
  *
- * Every product is asked about every diagnosis. An entry recognises its product by the facts, and returns undefined otherwise.
- * For example, a storage system answers the cause `volume` only if the facts say that its own volume stayed on the lost node.
+ * A product is asked only about its own stores, volumes and addresses (`CauseFacts.products`). If it has no entry, or that returns
+ * undefined, the generic advice applies. For example, two storage systems can both have volumes with the trait `singleReplica`, and
+ * each words the remedy for its own. The exceptions are the examples and `moreVolumeCopies`, which are collected from all products.
  */
 import type { CauseFacts } from "../../base/metrics/cause-facts.ts";
 import type { CauseKindName } from "../../base/metrics/cause-kinds.ts";
@@ -22,11 +23,14 @@ export interface ProductAdvice {
   };
   /** How the only pod of a workload gets its volume off a lost node sooner. */
   releaseVolume?(words: Words): Remedies | undefined;
-  /** The fixes that give a volume more copies. They have no words, and are tried if a store has lost its only volume. */
+  /**
+   * The fixes that give a volume more copies. They have no words, and are tried if any store has lost its only volume, so each
+   * must propose nothing for a volume of another product.
+   */
   readonly moreVolumeCopies?: Remedies;
   /** How an entry point gets more of the hosts that it could use. Its words stand for all remedies of the entry point. */
   moreEntryHosts?(words: Words): Remedies | undefined;
-  /** Where a user finds the time for which this proxy ejects a backend, as a phrase. */
+  /** Where a user finds the time for which this proxy ejects a backend, as a phrase. The advice gives it as an example. */
   readonly ejectionSetting?: string;
   /** The settings with which partitions would accept writes. `moreBrokers` is the advice for when no setting helps. */
   partitionSettings?(facts: CauseFacts, moreBrokers: string): Remedies | undefined;

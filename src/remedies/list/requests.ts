@@ -28,7 +28,7 @@ export function soonerMove(text: string): Remedies {
 
 export function entryPointAdvice(words: Words): Remedies {
   const { object, facts } = words;
-  const moreHosts = productAdvice((product) => product.moreEntryHosts?.(words));
+  const moreHosts = productAdvice(facts, (product) => product.moreEntryHosts?.(words));
   const lacksHost = !facts.hasSeveralHosts || facts.hasLostAllHosts;
   const fixes = [
     moreHosts,

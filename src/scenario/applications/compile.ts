@@ -27,6 +27,7 @@ import { type FoundApplications, workloadsMatching } from "./find.ts";
 import { type Derived, exactly, kindOfValue } from "./mechanism.ts";
 import { partitionsOf } from "./partitions.ts";
 import { proceduresOf } from "./procedure-table.ts";
+import { productOfBuiltInProfile } from "./product-of-profile.ts";
 import { BUILT_IN_PROFILES, builtInProfile } from "./registry.ts";
 import type { ResolvedServices } from "./services.ts";
 import { shardLayout } from "./shard-layout.ts";
@@ -90,9 +91,11 @@ export function compileApplications(
       overriddenBy === "replication" && settings.replication?.mode === "async" ? setting : [],
     );
     const { adjustable } = builtInProfile(profile?.name) ?? {};
+    const product = productOfBuiltInProfile(profile?.name);
     const model: ApplicationModel = {
       name: (members.find(({ role }) => ROLES[role].canLead) ?? members[0])?.workload.subject ?? "",
       ...(profile === undefined ? {} : { profile: profile.name }),
+      ...(product && { product }),
       members: members.map(({ workload, role }) => ({
         workload: workload.subject,
         role,

@@ -120,10 +120,3 @@ export function anySign(select: (signs: Signs) => readonly (string | number)[] |
   // An empty group would match everywhere.
   return names.length === 0 ? "(?!)" : `(?:${names.join("|")})`;
 }
-
-/** The name of a profile begins with that of its product. */
-export function isProfileOfCache(profile: string): boolean {
-  return Object.entries<Signs>(SIGNS_BY_PRODUCT).some(
-    ([product, { store }]) => store?.kind === "cache" && profile.startsWith(product),
-  );
-}

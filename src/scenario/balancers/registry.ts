@@ -8,9 +8,9 @@ import type { Balancer, ReferenceRole } from "./balancer.ts";
 
 export const BALANCERS: readonly Balancer[] = Object.values(BALANCER_BY_PRODUCT);
 
-export const ANNOUNCERS = BALANCERS.flatMap(({ announcer }) => announcer ?? []).sort(
-  (a, b) => a.rank - b.rank,
-);
+export const ANNOUNCERS = Object.entries<Balancer>(BALANCER_BY_PRODUCT)
+  .flatMap(([product, { announcer }]) => (announcer ? { ...announcer, product } : []))
+  .sort((a, b) => a.rank - b.rank);
 export const INGRESS_CONTROLLERS = BALANCERS.flatMap(({ ingressController }) => ingressController ?? []);
 export const GATEWAY_CONTROLLERS = BALANCERS.flatMap(({ gateway }) => gateway ?? []);
 export const NETWORK_AGENTS = BALANCERS.flatMap(({ networkAgent }) => networkAgent ?? []);

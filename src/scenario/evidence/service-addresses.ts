@@ -37,7 +37,7 @@ interface AddressSources {
 }
 
 interface ProductAnnouncement extends Announcement {
-  readonly announcer: Announcer;
+  readonly announcer: Announcer & { readonly product: string };
 }
 
 /** The address that the users of one Service connect to. */
@@ -195,6 +195,7 @@ function entryPointOf(
   return compileEntryPoints([input], spec.provider, topology, written, place, problems).map((model) => ({
     ...model,
     announcedBy: source,
+    announcingProduct: announcer.product,
     ...(lease && { renewDeadlineUs: lease.renewDeadlineUs }),
   }));
 }

@@ -23,6 +23,8 @@ export interface ApplicationModel {
   readonly name: string;
   /** The name of the profile, or undefined if the user wrote the whole rule. */
   readonly profile?: string;
+  /** The folder of src/products that has that profile, if it is built in. It selects advice and edits, and no behaviour. */
+  readonly product?: string;
   readonly members: readonly MemberWorkload[];
   /** Set if the members are not pods, but processes outside the cluster (rules/places.ts). */
   readonly isPlaced?: true;

@@ -41,6 +41,8 @@ interface EntryPointBase {
   readonly bypassedBy?: readonly string[];
   /** Set for the address of Services that only the manifests show. It names the objects that choose the hosts. */
   readonly announcedBy?: string;
+  /** With `announcedBy`: the folder of the announcer in src/products. It selects advice, and no behaviour. */
+  readonly announcingProduct?: string;
 }
 
 export interface WeightedRecord {

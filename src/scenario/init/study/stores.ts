@@ -6,7 +6,7 @@ import type { Model } from "../../../cluster/model/model.ts";
 import { podSpecOf } from "../../../kube/rules/workload-kinds.ts";
 import { imageName } from "../../applications/data-stores.ts";
 import { settingsOf } from "../../applications/detect.ts";
-import { isProfileOfCache } from "../../applications/signs.ts";
+import { isProfileOfCache } from "../../applications/product-of-profile.ts";
 import { standaloneApplication } from "../../applications/single-stores.ts";
 import { unrecognised } from "../../applications/unrecognised.ts";
 import { designStoreOf } from "../../designs/stores.ts";
