@@ -73,16 +73,17 @@ function claimFor(
   }
 
   // The partitions are simulated, so only the settings that the manifests do not state remain uncertain.
-  const { factor, rackLabel, assumed: assumedSettings } = partitions;
-  if (assumedSettings.includes("default.replication.factor") && lostCount > 0)
+  const { factor, rackLabel, assumed } = partitions;
+  const settings = new Map(assumed.map(({ about, setting }) => [about, setting]));
+  if (settings.has("factor") && lostCount > 0)
     return claim(
       `factor ${factor}`,
-      `the topics of ${name} have ${factor} replicas (state default.replication.factor)`,
+      `the topics of ${name} have ${factor} replicas (state ${settings.get("factor")})`,
     );
-  if (assumedSettings.includes("min.insync.replicas") && lostCount > 1)
+  if (settings.has("minInSync") && lostCount > 1)
     return claim(
       "minInSync",
-      `the topics of ${name} accept writes with one replica (state min.insync.replicas)`,
+      `the topics of ${name} accept writes with one replica (state ${settings.get("minInSync")})`,
     );
 
   // The places of its replicas decide for a topic that cannot spare this many, and does not have one on every broker.
@@ -90,7 +91,7 @@ function claimFor(
     (topic) => lostCount > topic.factor - topic.minInSync && topic.factor < memberCentres.length,
   );
   if (rackLabel === undefined || exposedTopics.length === 0) return undefined;
-  if (assumedSettings.includes("rackLabel"))
+  if (settings.has("racks"))
     return claim("rackLabel", `the racks of ${name} are its zones (state rackLabel)`);
 
   const rackSizes = Array.from(

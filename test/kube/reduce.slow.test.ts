@@ -82,7 +82,7 @@ describe("A reduced manifest", () => {
   it("keeps every field that a reader asks for", () => {
     const { text, other, closed } = KNOWN_PRODUCTS.operatorFields;
     const isListed = new Set(
-      [...Object.values(allowed), text, other, closed]
+      [...Object.values(allowed), ...Object.values(KNOWN_PRODUCTS.allowedFields), text, other, closed]
         .filter((table) => typeof table !== "function")
         .flatMap((table) => [...table].flat().flatMap((one) => (typeof one === "string" ? one : [...one])))
         .flatMap((name) => [name, ...name.split(".")]),

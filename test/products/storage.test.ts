@@ -3,7 +3,8 @@ import { describe, expect, it } from "vitest";
 import type { StorageClass } from "../../src/kube/api/storage.ts";
 import { readManifests } from "../../src/kube/read/manifests.ts";
 import { Problems } from "../../src/kube/read/problems.ts";
-import { reducedByProduct } from "../../src/kube/read/reduce/reduce.ts";
+import { KnownProducts } from "../../src/kube/read/products.ts";
+import { reducedByProduct, reducedManifest } from "../../src/kube/read/reduce/reduce.ts";
 import { readYaml } from "../../src/kube/read/yaml-reader.ts";
 import { KNOWN_PRODUCTS } from "../../src/products/known-products.ts";
 import { volumeRuleOf } from "../../src/scenario/storage/volume-rules.ts";
@@ -35,6 +36,19 @@ function classOf(provisioner: string, parameters = {}, ...others: object[]): Sto
 }
 
 describe("the storage products", () => {
+  it("name the parameters that a reduced copy of a class keeps", () => {
+    const products = new KnownProducts([
+      { storageDriver: { provisioners: /example/, parameters: ["copies"] } },
+    ]);
+    const parameters = { copies: "2", type: "fast", numberOfReplicas: "2", password: "secret" };
+    const manifest = { apiVersion: "storage.k8s.io/v1", kind: "StorageClass", parameters };
+    expect(reducedManifest(manifest, products).parameters).toEqual({ copies: "2", type: "fast" });
+    expect(reducedManifest(manifest, KNOWN_PRODUCTS).parameters).toEqual({
+      numberOfReplicas: "2",
+      type: "fast",
+    });
+  });
+
   it.each(PROVISIONERS)("leave %s to one of them, whose volumes work in every zone", (provisioner) => {
     expect(
       KNOWN_PRODUCTS.storageDrivers.filter(({ provisioners }) => provisioners.test(provisioner)),

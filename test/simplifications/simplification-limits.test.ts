@@ -124,9 +124,9 @@ describe("a store", () => {
 
   it.each<[string, number, Partly<ApplicationModel>]>([
     ["every partition", 2, { profile: "cassandra" }],
-    ["have 3 replicas", 1, kafka({ assumed: ["default.replication.factor"] })],
-    ["one replica", 2, kafka({ assumed: ["min.insync.replicas"] })],
-    ["are its zones", 2, kafka({ rackLabel: "zone", assumed: ["rackLabel"] })],
+    ["have 3 replicas", 1, kafka({ assumed: [{ about: "factor", setting: "default.replication.factor" }] })],
+    ["one replica", 2, kafka({ assumed: [{ about: "minInSync", setting: "min.insync.replicas" }] })],
+    ["are its zones", 2, kafka({ rackLabel: "zone", assumed: [{ about: "racks", setting: "rackLabel" }] })],
     ["racks of different sizes", 3, kafka({ rackLabel: "zone", factor: 4 }, "kafka-zookeeper")],
   ])("assumes %j once %d of five members are lost", (text, least, store) => {
     const textsAfter = (lost: number) =>

@@ -91,13 +91,13 @@ function lostAtOnce(
   return centres.length > 1 ? Math.max(1, Math.ceil(count / centres.length)) : 1;
 }
 
-/** Kafka's own default for min.insync.replicas applies, so its absence alone is no gap. */
+/** The product's own default for the in-sync replicas applies, so its absence alone is no gap. */
 function assumedPartitions({ model }: CheckedCluster, entryOf: EntryOf): Omission[] {
   return (model.applications ?? []).flatMap(({ name, partitions }) => {
-    const missing = partitions?.assumed.find((one) => one !== "min.insync.replicas");
+    const missing = partitions?.assumed.find(({ about }) => about !== "minInSync");
     if (missing === undefined) return [];
     const reason = gap(
-      `its topics are assumed to have ${partitions?.factor} replicas, spread over the zones; state ${missing} in applications.rules`,
+      `its topics are assumed to have ${partitions?.factor} replicas, spread over the zones; state ${missing.setting} in applications.rules`,
     );
     return model.objects.flatMap((one) => (subjectOf(one) === name ? entryOf("feature", one, reason) : []));
   });

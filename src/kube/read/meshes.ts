@@ -104,6 +104,13 @@ export interface MeshRouting {
   /** The API group of both kinds. */
   readonly group: string;
   readonly readers: Readonly<Record<MeshObject["kind"], (object: Field) => MeshObject>>;
+  /** The fields that `readers` and `routingNotes` read and a reduced copy must keep, in the form of reduce/allowed-fields.ts. */
+  readonly fields: {
+    /** Lines of names, separated by spaces. */
+    readonly open: readonly string[];
+    /** The fields that keep only the members that are named. Without any, only their presence is kept. */
+    readonly closed: Readonly<Record<string, string>>;
+  };
 }
 
 export class KnownMeshes {

@@ -13,7 +13,12 @@ import { KnownMeshes, type ProductMesh } from "./meshes.ts";
 import type { Mapping } from "./operators/manifest.ts";
 import { type Operator, operatorId } from "./operators/operator.ts";
 import { type AnnotationRule, annotationReducer } from "./reduce/allowed-annotations.ts";
-import { type OperatorFields, operatorFields } from "./reduce/allowed-fields.ts";
+import {
+  type AllowedFields,
+  allowedFields,
+  type OperatorFields,
+  operatorFields,
+} from "./reduce/allowed-fields.ts";
 import type { StorageDriver } from "./storage-driver.ts";
 import type { GlobalServices } from "./unmodelled-multi-cluster.ts";
 
@@ -102,6 +107,7 @@ export class KnownProducts {
   /** In the order in which their resources are expanded. */
   readonly operators: readonly Operator[];
   readonly operatorFields: OperatorFields;
+  readonly allowedFields: AllowedFields;
   readonly meshes: KnownMeshes;
   readonly customKinds: readonly CustomKinds[];
   /** Returns the part of an annotation's value that the simulation needs, or undefined if it is not read. */
@@ -131,6 +137,7 @@ export class KnownProducts {
     this.bareMetalGroups = products.flatMap(({ bareMetalGroup }) => bareMetalGroup ?? []);
     this.bareMetalClasses = products.flatMap(({ bareMetalClass }) => bareMetalClass ?? []);
     this.storageDrivers = products.flatMap(({ storageDriver }) => storageDriver ?? []);
+    this.allowedFields = allowedFields(this.storageDrivers, this.meshes.routing);
     this.customKinds = products.flatMap(({ kinds = [] }) => kinds);
     this.#kindsByGroup = Map.groupBy(this.customKinds, ({ group }) => group);
     this.storeReferences = products.flatMap(({ storeReferences = [] }) => storeReferences);

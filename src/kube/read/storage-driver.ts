@@ -10,6 +10,8 @@ export interface StorageDriver {
   readonly unattachedDrivers?: readonly string[];
   /** Matches those that a CSI controller attaches, although their names lack "csi". */
   readonly otherCsiDrivers?: RegExp;
+  /** The parameters of a class that its files read. A reduced copy keeps them in every class, so none may hold a credential. */
+  readonly parameters?: readonly string[];
   /** The parameters of a class with which a volume no longer works in every zone, and the values that have this effect. */
   readonly confiningParameters?: Readonly<Record<string, RegExp>>;
   /** Returns what the parameters say about the volumes of a class, or undefined if the class is not one of this system. */

@@ -8,6 +8,7 @@ export const OBJECTS: ProductObjects = {
     // Rook adds a prefix to the names of the drivers.
     provisioners: /\b(?:cephfs|rbd)\b/i,
     unattachedDrivers: ["cephfs.csi.ceph.com"],
+    parameters: ["pool", "dataPool", "topologyConstrainedPools"],
     // The block driver restricts a volume only if its class has a pool for each failure domain.
     confiningParameters: { topologyConstrainedPools: /domainSegments/ },
   },

@@ -16,6 +16,22 @@ export const OBJECTS: ProductObjects = {
     routing: {
       group: NETWORKING,
       readers: { VirtualService: readVirtualService, DestinationRule: readDestinationRule },
+      fields: {
+        open: [
+          "spec.hosts gateways spec.host spec.tcp spec.tls match match.uri uri.prefix sourceNamespace sniHosts",
+          "destinationSubnets route destination destination.host subset retries attempts perTryTimeout retryOn subsets",
+          "trafficPolicy connectionPool connectionPool.tcp connectTimeout maxConnections trafficPolicy.loadBalancer",
+          "outlierDetection consecutive5xxErrors consecutiveGatewayErrors baseEjectionTime maxEjectionPercent",
+          "minHealthPercent splitExternalLocalOriginErrors exportTo",
+        ],
+        closed: {
+          "match.headers match.withoutHeaders match.queryParams match.method match.authority match.scheme":
+            "",
+          "match.sourceLabels http.fault http.delegate http.mirror http.mirrors connectionPool.http": "",
+          "workloadSelector consistentHash portLevelSettings distribute": "",
+          localityLbSetting: "enabled distribute",
+        },
+      },
     },
     routingNotes,
     namespaceObjects: ["ConfigMap istio-ca-root-cert"],

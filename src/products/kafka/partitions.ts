@@ -1,6 +1,6 @@
 /** Reads how Kafka replicates its partitions, from variables, arguments and server.properties. */
 import { LABEL_ZONE } from "../../kube/api/well-known.ts";
-import { type Mechanism, mechanism } from "../../scenario/applications/mechanism.ts";
+import { type Mechanism, mechanism, type PartitionSettings } from "../../scenario/applications/mechanism.ts";
 
 /** Confluent's and Apache's images prefix a variable with KAFKA_, and Bitnami's with KAFKA_CFG_. */
 function named(setting: string): string {
@@ -29,9 +29,15 @@ const BROKER_SETTINGS = mechanism(
   }),
 );
 
+export const PARTITION_SETTINGS: PartitionSettings = {
+  factor: "default.replication.factor",
+  minInSync: "min.insync.replicas",
+  hasRacks: "broker.rack",
+};
+
 export const PARTITION_MECHANISM: Mechanism = {
   ...BROKER_SETTINGS,
-  hasPartitions: true,
+  partitionSettings: PARTITION_SETTINGS,
   // The expansion of Strimzi's resources gives the brokers one such variable for each KafkaTopic.
   read(text) {
     const lines = new Map(

@@ -11,6 +11,7 @@ import {
   stops,
   unreplicated,
 } from "../../scenario/applications/settings/row.ts";
+import { PARTITION_SETTINGS } from "./partitions.ts";
 
 const BROKER_CONFIGS = "https://kafka.apache.org/documentation/#brokerconfigs";
 
@@ -75,7 +76,7 @@ function minInSync({ rule }: Store): number {
 /** Each call of kafka-topics.sh has its own `--config`. */
 function createdTopics(store: Store): Finding[] {
   const { factor: usual } = present(
-    topicsIn({ ...store.rule, topics: [] }, store.holders)[0],
+    topicsIn({ ...store.rule, topics: [] }, store.holders, PARTITION_SETTINGS)[0],
     "it has the defaults",
   );
   const found = store.all.split(/kafka-topics/).flatMap((command) => {
@@ -100,8 +101,15 @@ function weakerTopic(
 ): Finding | false {
   const created = { name, replicas: Math.max(1, replicas), ...(inSync && { minInSync: inSync }) };
   const topics = [...(rule.topics ?? []), created];
-  const { factor, minInSync } = present(topicsIn({ ...rule, topics }, holders).at(-1), "it has been added");
-  if (topicsIn(rule, holders).some((topic) => topic.factor <= factor && topic.minInSync >= minInSync))
+  const { factor, minInSync } = present(
+    topicsIn({ ...rule, topics }, holders, PARTITION_SETTINGS).at(-1),
+    "it has been added",
+  );
+  if (
+    topicsIn(rule, holders, PARTITION_SETTINGS).some(
+      (topic) => topic.factor <= factor && topic.minInSync >= minInSync,
+    )
+  )
     return false;
   const spare = factor - minInSync;
   return {

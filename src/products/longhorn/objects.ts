@@ -6,6 +6,7 @@ export const OBJECTS: ProductObjects = {
   storageDriver: {
     provisioners: /\blonghorn\b/i,
     otherCsiDrivers: /longhorn/,
+    parameters: ["numberOfReplicas", "replicaZoneSoftAntiAffinity", "shareManagerNodeSelector"],
     // With one replica, the data is lost with its node.
     confiningParameters: { numberOfReplicas: /^1$/ },
     traitsOf,

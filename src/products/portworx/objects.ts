@@ -6,6 +6,7 @@ import type { StorageTraits } from "../../kube/read/storage-driver.ts";
 export const OBJECTS: ProductObjects = {
   storageDriver: {
     provisioners: /\bportworx\b/i,
+    parameters: ["repl"],
     // With one replica, the data is lost with its node.
     confiningParameters: { repl: /^1$/ },
     traitsOf,

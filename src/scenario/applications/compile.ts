@@ -287,8 +287,8 @@ function checkReplication(
 function checkConfiguration({ own, profile, place }: FoundApplication, problems: Problems): void {
   const settings = profile?.mechanism?.settings;
   for (const key of ["rackLabel", "topics"] as const) {
-    if (own[key] === undefined || profile?.mechanism?.hasPartitions) continue;
-    const example = BUILT_IN_PROFILES.find(({ mechanism }) => mechanism?.hasPartitions);
+    if (own[key] === undefined || profile?.mechanism?.partitionSettings) continue;
+    const example = BUILT_IN_PROFILES.find(({ mechanism }) => mechanism?.partitionSettings);
     addProblem(
       place,
       [key],

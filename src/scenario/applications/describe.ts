@@ -97,6 +97,7 @@ function partitionsText(partitions: PartitionModel): string {
   );
   const worst = topics.length > 1 ? "; requests use the topic that a failure harms most" : "";
   const racks = rackLabel === undefined ? "no racks" : `racks by ${rackLabel}`;
-  const missing = assumed.length === 0 ? "" : `, assumed for lack of ${assumed.join(", ")}`;
+  const missing =
+    assumed.length === 0 ? "" : `, assumed for lack of ${assumed.map(({ setting }) => setting).join(", ")}`;
   return `replication factor ${topics.join(", ")}, and ${racks}${missing}${worst}`;
 }

@@ -20,9 +20,19 @@ export interface Mechanism {
   readonly settings: Readonly<Record<string, OwnSetting>>;
   derive(configuration: Configuration, installation: Installation): Derived;
   /** Set if it derives `partitions`. Only then may a rule have `topics` and `rackLabel`. */
-  readonly hasPartitions?: true;
+  readonly partitionSettings?: PartitionSettings;
   /** Reads what `settings` cannot express from the configuration of the workloads. */
   read?(text: string): ApplicationSettings;
+}
+
+/** The names of those `settings` that say how the topics without settings of their own are replicated. */
+export interface PartitionSettings {
+  /** The replication factor. It is 0 if nothing states it, and so is `minInSync`. */
+  readonly factor: string;
+  /** The number of in-sync replicas below which a partition refuses writes. */
+  readonly minInSync: string;
+  /** A flag that says whether the brokers have racks. */
+  readonly hasRacks: string;
 }
 
 type Configuration = NonNullable<ApplicationSettings["configuration"]>;

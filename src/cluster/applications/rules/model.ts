@@ -344,7 +344,13 @@ export interface PartitionModel extends TopicModel {
   /** The node label whose value is a broker's rack. It is absent without rack awareness. */
   readonly rackLabel?: string;
   /** The settings that nothing states. The simulation does not read it. */
-  readonly assumed: readonly ("default.replication.factor" | "min.insync.replicas" | "rackLabel")[];
+  readonly assumed: readonly AssumedSetting[];
+}
+
+export interface AssumedSetting {
+  readonly about: "factor" | "minInSync" | "racks";
+  /** The name under which a rule can state it. */
+  readonly setting: string;
 }
 
 export interface ShardLayout {

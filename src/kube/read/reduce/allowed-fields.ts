@@ -2,14 +2,16 @@
  * The fields of a manifest that the simulation reads. Nothing else is copied into a result or quoted in a message.
  *
  * A name allows its field at any depth, but only below fields that are allowed too: `name` does not reach into `env`.
- * test/kube/reduce.slow.test.ts fails if a reader asks for a field that is missing here.
+ * test/kube/reduce.slow.test.ts fails if a reader asks for a field that is missing here and in its product.
  */
+import type { MeshRouting } from "../meshes.ts";
 import type { Operator } from "../operators/operator.ts";
+import type { StorageDriver } from "../storage-driver.ts";
 
 const names = (...lines: string[]): ReadonlySet<string> => new Set(lines.join(" ").split(" "));
 
 /** `PARENT.NAME` allows a field in one place only, because the same name holds free text elsewhere. */
-export const FIELDS = names(
+const FIELDS = names(
   // Objects and selectors
   "apiVersion kind metadata spec status name generateName namespace uid labels annotations creationTimestamp",
   "deletionTimestamp ownerReferences controller selector matchLabels matchExpressions matchExpressions.key operator",
@@ -55,18 +57,13 @@ export const FIELDS = names(
   // Services and network policies
   "clusterIP port targetPort nodePort publishNotReadyAddresses trafficDistribution externalTrafficPolicy",
   "internalTrafficPolicy sessionAffinity podSelector policyTypes ingress egress from to ipBlock cidr except endPort",
+  "appProtocol",
   // Routes
   "ingressClassName rules.host http paths paths.path pathType backend defaultBackend service number hostnames",
   "parentRefs sectionName backendRefs matches matches.path path.value method matches.headers headers.value",
   "queryParams queryParams.value gatewayClassName listeners listeners.hostname allowedRoutes",
   // Load balancers
   "controllerName loadBalancerClass spec.loadBalancerIP serviceRef targetType targetGroupProtocol",
-  // Istio
-  "appProtocol spec.hosts gateways spec.host spec.tcp spec.tls match match.uri uri.prefix sourceNamespace sniHosts",
-  "destinationSubnets route destination destination.host subset retries attempts perTryTimeout retryOn subsets",
-  "trafficPolicy connectionPool connectionPool.tcp connectTimeout maxConnections trafficPolicy.loadBalancer",
-  "outlierDetection consecutive5xxErrors consecutiveGatewayErrors baseEjectionTime maxEjectionPercent",
-  "minHealthPercent splitExternalLocalOriginErrors exportTo",
   // Webhooks
   "webhooks clientConfig failurePolicy objectSelector operations apiGroups rules.apiVersions rules.scope",
   // Autoscalers
@@ -119,12 +116,11 @@ function closed(...tables: Readonly<Record<string, string>>[]): ReadonlyMap<stri
 }
 
 /** These fields are allowed, but only with the members that are named here. Of most, only the presence matters. */
-export const CLOSED_FIELDS = closed({
+const CLOSED_FIELDS = {
   "httpGet tcpSocket grpc": "port",
   emptyDir: "medium sizeLimit",
   csi: "driver volumeHandle",
-  ".parameters":
-    "skuName skuname storageAccountType storageaccounttype replication-type type topologyConstrainedPools numberOfReplicas repl zones replicaZoneSoftAntiAffinity shareManagerNodeSelector pool dataPool",
+  ".parameters": "skuName skuname storageAccountType storageaccounttype replication-type type zones",
   "awsElasticBlockStore cinder portworxVolume": "volumeID",
   azureDisk: "diskURI",
   gcePersistentDisk: "pdName readOnly",
@@ -133,16 +129,32 @@ export const CLOSED_FIELDS = closed({
   "configMap secret projected downwardAPI hostPath local nfs azureFile cephfs fc flexVolume flocker": "",
   "gitRepo glusterfs photonPersistentDisk quobyte scaleIO storageos vsphereVolume": "",
   filters: "type",
-  "match.headers match.withoutHeaders match.queryParams match.method match.authority match.scheme": "",
-  "match.sourceLabels http.fault http.delegate http.mirror http.mirrors connectionPool.http": "",
-  "workloadSelector consistentHash portLevelSettings distribute": "",
-  localityLbSetting: "enabled distribute",
   "attributes.* capacity.* counters.*": "int bool string version value requestPolicy",
   "exec matchConditions timeouts retry sessionPersistence kubelet transformations deviceClassMappings.sources":
     "",
   "minTaskMember subGroupPolicy partitionPolicy admissionChecksStrategy admissionScope concurrentAdmissionPolicy":
     "",
-});
+};
+
+/** The fields of Kubernetes, with those that the storage systems and the meshes add. */
+export interface AllowedFields {
+  readonly open: ReadonlySet<string>;
+  /** These are allowed only with the members that are named. */
+  readonly closed: ReadonlyMap<string, ReadonlySet<string>>;
+}
+
+export function allowedFields(
+  drivers: readonly StorageDriver[],
+  routing: MeshRouting | undefined,
+): AllowedFields {
+  const parameters = drivers.flatMap(({ parameters = [] }) =>
+    parameters.map((name) => ({ ".parameters": name })),
+  );
+  return {
+    open: names(...FIELDS, ...(routing?.fields.open ?? [])),
+    closed: closed(CLOSED_FIELDS, ...parameters, routing?.fields.closed ?? {}),
+  };
+}
 
 /** The simulation reads only whether these are set, or a valid manifest needs them. Their text is replaced. */
 export const PLACEHOLDER_FIELDS = names(

@@ -17,7 +17,7 @@ import type { KnownProducts } from "../products.ts";
 import { withRenewedStamp } from "../template-stamp.ts";
 import { writeYaml } from "../yaml.ts";
 import { PLACEHOLDER } from "./allowed-annotations.ts";
-import { CLOSED_FIELDS, DEVICE_MAPS, FIELDS, MAPS, PLACEHOLDER_FIELDS } from "./allowed-fields.ts";
+import { DEVICE_MAPS, MAPS, PLACEHOLDER_FIELDS } from "./allowed-fields.ts";
 import { keptSettings } from "./kept-paths.ts";
 import { resolverSettings } from "./resolver-settings.ts";
 
@@ -109,7 +109,7 @@ function reducedValue(value: unknown, place: Place): unknown {
   if (isMapping(value)) return reducedMapping(value, place);
   if (typeof value !== "string") return value;
   // Text in the place of a handler or a volume source is a command or an address.
-  if (CLOSED_FIELDS.has(place.key) && !place.isCustom) return PLACEHOLDER;
+  if (place.products.allowedFields.closed.has(place.key) && !place.isCustom) return PLACEHOLDER;
   const text = IMAGE_FIELD.test(place.key) ? withoutUserInfo(value) : value;
   return !place.isCustom || isOperatorText(text, place) ? text : undefined;
 }
@@ -165,8 +165,8 @@ function reducedMember(key: string, value: unknown, place: Place): unknown {
   if (!isItem && isMapping(value) && DEVICE_MAPS.has(place.key) && key !== "requests")
     return reducedValue(value, { parent: place.key, key: "*", isCustom, products });
   const members =
-    CLOSED_FIELDS.get(place.key) ??
-    CLOSED_FIELDS.get(path) ??
+    products.allowedFields.closed.get(place.key) ??
+    products.allowedFields.closed.get(path) ??
     (isCustom ? (closed.get(place.key) ?? closed.get(path)) : undefined);
   const isAllowed = members?.has(key) ?? isListed(key, place);
   return isAllowed ? reducedValue(value, { parent: place.key, key, isCustom, products }) : undefined;
@@ -182,7 +182,8 @@ function isListed(key: string, place: Place): boolean {
   if (place.isCustom && path === ".status") return false;
   const { text, other } = place.products.operatorFields;
   if (place.isCustom && (other.has(key) || text.has(key))) return true;
-  return FIELDS.has(key) || FIELDS.has(path) || CLOSED_FIELDS.has(key) || CLOSED_FIELDS.has(path);
+  const { open, closed } = place.products.allowedFields;
+  return open.has(key) || open.has(path) || closed.has(key) || closed.has(path);
 }
 
 /** The command of a preStop hook is replaced by one that takes as long. */

@@ -8,6 +8,7 @@ import type { Field } from "../../../kube/read/field.ts";
 import { APPLICATION_DEFAULTS } from "../../defaults.ts";
 import type { ApplicationSettings, RiskInput } from "../../schema/applications.ts";
 import type { BuiltInProfile } from "../built-in-profile.ts";
+import type { PartitionSettings } from "../mechanism.ts";
 import { topicsIn } from "../partitions.ts";
 import type { Workload } from "../workloads.ts";
 import type { Connection, SettingsText } from "./reader.ts";
@@ -37,6 +38,8 @@ export interface SettingDoubt extends RiskInput {
 export interface Store {
   /** A user's profile with the name of a built-in one has that one's traits. */
   readonly profile?: BuiltInProfile | undefined;
+  /** The settings to which the `topics` of its rule refer. */
+  readonly partitionSettings: PartitionSettings;
   readonly members: readonly {
     readonly workload: Workload;
     readonly role: Role;
@@ -112,11 +115,12 @@ export function unflushed(setting: string, store: Store): Finding {
 
 /** Returns how many pods have each write. */
 export function copiesOf(store: Store): number {
-  const { profile, holders, rule } = store;
+  const { profile, holders, rule, partitionSettings } = store;
   const { sharded, configuration = {} } = rule;
-  if (rule.topics !== undefined) return Math.min(...topicsIn(rule, holders).map(({ factor }) => factor));
+  if (rule.topics !== undefined)
+    return Math.min(...topicsIn(rule, holders, partitionSettings).map(({ factor }) => factor));
   if (profile?.copiesOf) return profile.copiesOf(store);
-  const factor = Number(configuration["default.replication.factor"]) || (sharded ? 3 : holders);
+  const factor = Number(configuration[partitionSettings.factor]) || (sharded ? 3 : holders);
   return Math.min(holders, factor);
 }
 

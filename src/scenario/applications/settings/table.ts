@@ -5,12 +5,15 @@
  */
 
 import { sum } from "d3-array";
+import { present } from "../../../base/assert.ts";
 import { isDeepEqual } from "../../../base/units/plain-data.ts";
 import { ROLES } from "../../../cluster/applications/rules/model.ts";
 import type { Service } from "../../../kube/api/services.ts";
 import { subjectOf } from "../../../kube/rules/workload-kinds.ts";
 import type { Facts } from "../../evidence/facts.ts";
 import type { ApplicationSettings, RiskInput } from "../../schema/applications.ts";
+import type { BuiltInProfile } from "../built-in-profile.ts";
+import type { PartitionSettings } from "../mechanism.ts";
 import { BUILT_IN_PROFILES, builtInProfile } from "../registry.ts";
 import type { Workload } from "../workloads.ts";
 import { COMMON_ROWS } from "./common.ts";
@@ -85,11 +88,14 @@ function applied(
   const given = base.risks ?? [];
   if (store === undefined) return { settings, simulated: [], assumedSafe: [], risks: given };
   const profile = builtInProfile(profileName);
+  const partitionSettings = partitionSettingsOf(profile);
   const simulated: AppliedSettings["simulated"][number][] = [];
   const assumedSafe: RiskInput[] = [];
   const risks: SettingDoubt[] = [...given];
   for (const row of rows) {
-    for (const finding of [row.find({ ...store, profile, stated, rule: settings }) || []].flat()) {
+    for (const finding of [
+      row.find({ ...store, profile, partitionSettings, stated, rule: settings }) || [],
+    ].flat()) {
       const { rule, fact, worse: _, isAssumedSafe, ...risk } = finding;
       if (base.corrected?.includes(risk.setting)) continue;
       if (isAssumedSafe) {
@@ -115,6 +121,14 @@ function applied(
     assumedSafe,
     risks,
   };
+}
+
+/** A user's profile has no mechanism, but its rule can have the `topics` and the settings of the first built-in broker. */
+function partitionSettingsOf(profile: BuiltInProfile | undefined): PartitionSettings {
+  const [settings] = [profile, ...BUILT_IN_PROFILES].flatMap(
+    (candidate) => candidate?.mechanism?.partitionSettings ?? [],
+  );
+  return present(settings, "a built-in profile has partitions");
 }
 
 /** A worse reading of both requests and data would need a second mechanism, so the data keeps its warning. */
@@ -149,7 +163,10 @@ function contradicts(stated: ApplicationSettings, rule: ApplicationSettings): bo
   );
 }
 
-function storeOf(all: Members, rule: ApplicationSettings): Omit<Store, "rule" | "stated"> | undefined {
+function storeOf(
+  all: Members,
+  rule: ApplicationSettings,
+): Omit<Store, "rule" | "stated" | "partitionSettings"> | undefined {
   if (all[0] === undefined) return undefined;
   const { reader, object } = all[0].workload;
   const members = all.map((one) => ({ ...one, text: reader.textOf(one.workload.object) }));
