@@ -51,7 +51,10 @@ function refused(from: number, until: number, minInSync = 2) {
     of: SERVICE,
     fromUs: seconds(from),
     untilUs: seconds(until),
-    facts: { partitions: { factor: 3, minInSync: 2, remedy: { factor: 3, minInSync, byZone: true } } },
+    facts: {
+      products: ["kafka"],
+      partitions: { factor: 3, minInSync: 2, remedy: { factor: 3, minInSync, byZone: true } },
+    },
   };
 }
 
