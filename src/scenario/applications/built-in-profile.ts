@@ -1,8 +1,10 @@
 /** The form of a profile in src/products/NAME/profiles.ts. It can have code, which a user's ApplicationProfile cannot. */
+
 import type { ApplicationModel } from "../../cluster/applications/rules/model.ts";
 import type { Profile } from "./mechanism.ts";
 import type { PeerProbe } from "./settings/ordered-start.ts";
 import type { SettingRow, Store } from "./settings/row.ts";
+import type { Workload } from "./workloads.ts";
 
 export type BuiltInProfile = Profile & {
   /** Detection tries the profiles in ascending rank, so a special form of a product comes before the general one. */
@@ -11,6 +13,8 @@ export type BuiltInProfile = Profile & {
   readonly settingRows?: readonly SettingRow[];
   /** Set if some probes need other members, so that pods which start in order can wait for each other. */
   readonly peerProbe?: PeerProbe;
+  /** Set if workloads that do not promote a replica have the `operatorImage` too, as a webhook can. It tells which one does. */
+  readonly isOperator?: (workload: Workload) => boolean;
   /** Returns how many pods have each write. Without it, all pods with data do, or three if the rule is `sharded`. */
   readonly copiesOf?: (store: Store) => number;
   /** Set if each shard has a master of its own, and only the masters vote. Its mechanism must then derive `shards`. */

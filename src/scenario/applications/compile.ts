@@ -332,7 +332,7 @@ function quorumOf(
 }
 
 export function operatorsOf(
-  { place }: FoundApplication,
+  { place, profile }: FoundApplication,
   { operator, operatorImage }: ApplicationSettings,
   workloads: readonly Workload[],
   problems: Problems,
@@ -340,8 +340,12 @@ export function operatorsOf(
   const named = operator?.flatMap((reference, index) =>
     workloadsMatching(reference, workloads, placeBelow(place, "operator", index), problems),
   );
+  const { isOperator = () => true } = builtInProfile(profile?.name) ?? {};
   const operators =
-    named ?? workloads.filter((one) => operatorImage !== undefined && hasImage(one, operatorImage));
+    named ??
+    workloads.filter(
+      (workload) => operatorImage !== undefined && hasImage(workload, operatorImage) && isOperator(workload),
+    );
   return operators.map(({ subject }) => subject);
 }
 

@@ -77,14 +77,14 @@ export interface Connection {
 /** Reads each object at most once, and only if a store asks for it. */
 export class SettingsReader {
   readonly configuration: PodConfiguration;
-  readonly #objects: readonly KubernetesObject[];
+  readonly objects: readonly KubernetesObject[];
   readonly #texts = new Map<KubernetesObject, SettingsText>();
   readonly #services: ReadonlyMap<string, Service>;
   #connections: Map<Service, Connection[]> | undefined;
   #setupJobs: { readonly services: readonly Service[]; readonly text: SettingsText }[] | undefined;
 
   constructor(objects: readonly KubernetesObject[], configuration: PodConfiguration) {
-    this.#objects = objects;
+    this.objects = objects;
     this.#services = new Map(
       objects.filter((one) => one.kind === "Service").map((one) => [subjectOf(one), one]),
     );
@@ -120,7 +120,7 @@ export class SettingsReader {
   }
 
   #findConnections(): Connection[] {
-    return this.#objects
+    return this.objects
       .filter(
         (one) => (isScalable(one) && one.kind !== "ReplicaSet" && one.replicas > 0) || one.kind === "Job",
       )
