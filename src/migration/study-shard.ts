@@ -8,7 +8,7 @@
  * | 0.4.0 | The outcomes of its runs, the challenges, and the metrics before a failure | Unknown, with a warning |
  * | 0.5.0 | `searches`, `needs` and `simulated` in a challenge, and `isMinor` in a reason | Completed below |
  * | 0.6.0 | The placement and the witness of an untried placement | Unknown |
- * | 0.6.0 | The id of a reliance and of a settled doubt | The sentence, by which those releases joined them |
+ * | 0.7.0 | The id of a reliance and of a settled doubt | The sentence, by which those releases joined them |
  *
  * What a release did not measure stays unknown, because any value could turn it into a good result. For example, a run without
  * an outcome may have lost data, so it does not get an empty list of reasons.

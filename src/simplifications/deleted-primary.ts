@@ -22,7 +22,7 @@ export const SIMPLIFICATION: Simplification = {
     })),
   doubt: {
     rank: 190,
-    reading: "The primary refuses new connections for that default time, or for its grace period.",
+    reading: "The primary refuses new connections for 3m, or for its grace period.",
     assumed: "a deleted primary hands over at once",
     canRelieve: true,
     worse: ({ model: { applications = [] } }) =>

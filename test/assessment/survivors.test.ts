@@ -23,7 +23,7 @@ function survivorsOf(more: Partial<Run>, model = CONSTANT, isLasting = false, st
   const run = runOf(0, [{ name: "web", seconds: 50, isLasting }], {
     requests,
   });
-  const input = inputOf([run], [], { trialFacts: trialFactsOf({ model }) });
+  const input = inputOf([run], [], { trialFacts: trialFactsOf({ model, evidence: {} }) });
   const { recovery } = withSurvivors(
     {
       ...input,

@@ -147,7 +147,7 @@ function outcomeOf(
       outages,
       lostPods,
       rtoUs: Math.max(0, ...rowsOf(run, of).map((row) => recoveryIn(row, of).rtoUs)),
-      blame: `${owners.join("; ")}; ended by ${recoveryTimeOf(run, of, trialFactsOf({ model })).end}`,
+      blame: `${owners.join("; ")}; ended by ${recoveryTimeOf(run, of, trialFactsOf({ model, evidence: {} })).end}`,
     };
   });
 }

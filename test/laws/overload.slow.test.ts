@@ -86,7 +86,7 @@ function check(seed: number): Finding {
   // A provider can repair the node, and the capacity is then enough again.
   const isLost = rowsOf(run, of).some(({ failure, endedUs }) => failure === "loss" && endedUs === null);
   if (!isLost || wasDownBefore(run, of)) return { isDecided: false, violations: [] };
-  const time = recoveryTimeOf(run, of, trialFactsOf({ model }));
+  const time = recoveryTimeOf(run, of, trialFactsOf({ model, evidence: {} }));
   const outages = run.outages?.filter((one) => one.of === of);
   return { isDecided: true, violations: time.course === "recovers" ? [{ time, outages }] : [] };
 }

@@ -116,6 +116,9 @@ describe("the time to settle", () => {
   it("waits for a provider's repair only in that provider's cluster", () => {
     const failures = [lost({ node: "a-app-0" }), lost({ node: "far-app-0" })];
     const { model } = scenarioOf({ clusters: [MAIN, { ...STANDBY, provider: "gke" }], failures });
-    expect(trialFactsOf({ model }).failures?.map(({ getsHelp }) => getsHelp)).toEqual([false, true]);
+    expect(trialFactsOf({ model, evidence: {} }).failures?.map(({ getsHelp }) => getsHelp)).toEqual([
+      false,
+      true,
+    ]);
   });
 });

@@ -67,7 +67,7 @@ it("a cluster with over 200 different failures gets a selection, which counts fo
   });
   const failures = await failuresToTry(scenario, { atUs: 2 * MINUTE, rounds: 1 });
   const model = { ...scenario.model, failures };
-  const sentences = selectionSentences(trialFactsOf({ model }));
+  const sentences = selectionSentences(trialFactsOf({ model, evidence: {} }));
   expect(sentences).toEqual([expect.stringContaining("35 of 210 nodes and 43 of 72 racks")]);
   expect(sentences).toMatchSnapshot();
   expect(failures.filter(({ targets: [one] }) => one?.kind !== "node" && one?.kind !== "rack")).toHaveLength(

@@ -161,7 +161,7 @@ describe("the standard failures", () => {
       failures: [failureModel(...failure)],
       data: [{ of: DB, source: { centre: 1, copies: [] } }, { of: "etcd" }],
     });
-    expect(trialFactsOf({ model })).toMatchObject({
+    expect(trialFactsOf({ model, evidence: {} })).toMatchObject({
       hasEtcd: true,
       hasArrivals: false,
       failures: [{ untestedStores }],
@@ -330,17 +330,20 @@ describe("the time to settle", () => {
       },
       failures: [0, 1].map((node) => failureModel("power", [{ kind: "node", node }])),
     });
-    expect(trialFactsOf({ model }).failures?.map((failure) => failure.getsHelp)).toEqual([false, true]);
+    expect(trialFactsOf({ model, evidence: {} }).failures?.map((failure) => failure.getsHelp)).toEqual([
+      false,
+      true,
+    ]);
   });
 
   it("uses the longest grace period, also if an operator sets it later", () => {
     const actors = [
       { trigger: { kind: "at" }, steps: [{ kind: "reconfigure", nodeMonitorGracePeriodUs: seconds(160) }] },
     ] as const;
-    expect([addedMinutes({ actors }), trialFactsOf({ model: modelWith({ actors }) }).graceUs]).toEqual([
-      3,
-      seconds(160),
-    ]);
+    expect([
+      addedMinutes({ actors }),
+      trialFactsOf({ evidence: {}, model: modelWith({ actors }) }).graceUs,
+    ]).toEqual([3, seconds(160)]);
   });
 
   it("counts as help only a runbook that reacts to the failure", () => {

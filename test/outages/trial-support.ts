@@ -16,5 +16,8 @@ export function outcomesOf({
   const runs = Array.from({ length: replications }, (_, index) =>
     simulate(model, policy, index, { audit: false }),
   );
-  return recoveryTable({ ...trialFactsOf({ model }), runs, verdicts: [] }, policy.name)?.failures ?? [];
+  return (
+    recoveryTable({ ...trialFactsOf({ model, evidence: {} }), runs, verdicts: [] }, policy.name)?.failures ??
+    []
+  );
 }

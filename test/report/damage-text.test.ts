@@ -89,7 +89,11 @@ describe("the printed report", () => {
       },
     );
     const outcomes = model.failures.map(({ name }) => ({ failure: name }) as FailureOutcome);
-    return untriedOf(model, { trialFacts: trialFactsOf({ model }) } as ScenarioResults, outcomes).damage;
+    return untriedOf(
+      model,
+      { trialFacts: trialFactsOf({ model, evidence: {} }) } as ScenarioResults,
+      outcomes,
+    ).damage;
   }
 
   it("lists as not covered only the damage that was not simulated, for each store", () => {

@@ -84,8 +84,10 @@ export class ScenarioReading {
       fields.horizon === undefined
         ? compiled.model
         : withWrittenHorizon(compiled.model, durationUs(fields.horizon));
-    const { model, evidence } = unlessInvalid(() => compileWith(files, {}, horizonUs))?.compiled ?? {};
-    if (model === undefined || deniedCallCount(model) > deniedCallCount(compiled.model)) return undefined;
+    const reading = unlessInvalid(() => compileWith(files, {}, horizonUs))?.compiled;
+    if (reading === undefined) return undefined;
+    const { model, evidence } = reading;
+    if (deniedCallCount(model) > deniedCallCount(compiled.model)) return undefined;
 
     // The reading keeps the failures and the early end of the assessed version. The trials know a failure by its identity.
     const { failures, onlyFailure } = compiled.model;

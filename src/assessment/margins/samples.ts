@@ -24,7 +24,8 @@ export function samplesOf(
   model: Model,
   objectives: readonly Objective[],
 ): MarginSample[] {
-  const facts = trialFactsOf({ model: { ...model, failures: [] } });
+  // Overloads and backlogs need no evidence.
+  const facts = trialFactsOf({ model: { ...model, failures: [] }, evidence: {} });
   const isBounded = (metric: string): boolean => objectives.some((objective) => objective.metric === metric);
   return runs.map((run) => ({
     policy: run.policy,

@@ -279,7 +279,7 @@ export interface ScenarioModel {
   /** What the compilation had to leave out. The simulation does not read it. */
   readonly unmodelled?: readonly Problem[];
   /** What the input shows beyond `model`. It belongs to that model, and the simulation does not read it. */
-  readonly evidence?: EvidenceByName | undefined;
+  readonly evidence: EvidenceByName;
   /** The simplifications that the user has checked elsewhere. The simulation does not read it. */
   readonly acceptedSimplifications?: readonly string[];
   /** The metrics that the summary starts with, the primary one first. */

@@ -30,7 +30,7 @@ export function simplificationFactsOf({
     ...sharedFactsOf(model),
     accepted: acceptedSimplifications,
     evidence: collected(({ name, detectInModel }) => [
-      ...(evidence?.[name] ?? []),
+      ...(evidence[name] ?? []),
       ...(detectInModel?.(model) ?? []),
     ]),
   };

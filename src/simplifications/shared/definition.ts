@@ -28,7 +28,10 @@ import type { SharedFacts } from "./facts.ts";
 
 /** A known difference from reality that can make a result too good. `Found` is the type of its evidence. */
 export interface Simplification<Found extends Evidence = Evidence> {
-  /** A scenario accepts it by this name. The name of its file is the same in kebab case. */
+  /**
+   * A scenario accepts it by this name. The name of its file is the same in kebab case. The lists are generated from the text of
+   * the file, so `name` and `rank` are the first two members.
+   */
   readonly name: SimplificationName;
   /** Its place among the reasons of an answer, the lowest first. No two have the same. */
   readonly rank: number;
@@ -81,7 +84,7 @@ export interface SimplificationHelp {
 }
 
 export type WarningRows<Details = unknown> = {
-  /** `about` is for the manual. */
+  /** `about` is for the manual. It is the first member, by which the generator of the lists finds the kind. */
   readonly [Kind in SimplifiedWarning]?: { readonly about: string } & Details;
 };
 

@@ -165,7 +165,7 @@ describe("a bystander", () => {
       expect(result.outages).toMatchObject([{ attribution: "anyway", ongoing: true }]);
       expect(rowOf("drain")).toMatchObject({ rtoUs: null, censored: false, lostRequests: 0 });
       const table = recoveryTable(
-        { ...trialFactsOf({ model }), runs: [result], verdicts: [] },
+        { ...trialFactsOf({ model, evidence: {} }), runs: [result], verdicts: [] },
         result.policy,
       );
       expect(table?.failures).toMatchObject([{ wasDown: true, result: "warn" }]);

@@ -62,7 +62,10 @@ function run(actors: object[], { failures = [] as object[], horizon = "10m", wor
     result,
     rto: result.metrics.find(({ metric }) => metric === "rto"),
     blame: result.outages?.map(({ attribution, failures: names }) => [attribution, ...names].join(" ")),
-    table: recoveryTable({ ...trialFactsOf({ model }), runs: [result], verdicts: [] }, result.policy),
+    table: recoveryTable(
+      { ...trialFactsOf({ model, evidence: {} }), runs: [result], verdicts: [] },
+      result.policy,
+    ),
   };
 }
 

@@ -48,7 +48,10 @@ it("does not show the longer outage as met if only the other failure has an obje
   const objective = { metric: "rto", of: "deployment/default/web", atMost: 120, under: [{ name: "first" }] };
   const { rows } = summarise([run.policy], [run]);
   const verdicts = evaluateObjectives([objective], [run.policy], rows, objectiveContext(model));
-  const table = recoveryTable({ ...trialFactsOf({ model }), runs: [run], verdicts }, run.policy);
+  const table = recoveryTable(
+    { ...trialFactsOf({ model, evidence: {} }), runs: [run], verdicts },
+    run.policy,
+  );
   expect(table?.failures[0]?.rows[0]?.bounded).toEqual([]);
 });
 
@@ -59,6 +62,6 @@ it("decides neither if the Service has not recovered between them", () => {
 it("gives a study the same parts of the RTO, although its table has no column for them", () => {
   const { model, run } = inTurn;
   const metrics = run.metrics.map(({ byFailure: _, ...value }) => value);
-  const stored = { ...run, metrics, outcomeJson: outcomeJsonOf(run, trialFactsOf({ model })) };
+  const stored = { ...run, metrics, outcomeJson: outcomeJsonOf(run, trialFactsOf({ model, evidence: {} })) };
   expect(withStoredRtos(stored).metrics).toEqual(run.metrics);
 });

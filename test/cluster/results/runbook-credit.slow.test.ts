@@ -23,7 +23,7 @@ function outcomeOf(spec: object, service = "web", replication = 0) {
     return paired.simulate(change, untilUs);
   };
   const run = tablesOf(runModel(model, policy, replication), model, replication, { ...paired, simulate });
-  const [of, facts] = [`service/default/${service}`, trialFactsOf({ model })];
+  const [of, facts] = [`service/default/${service}`, trialFactsOf({ model, evidence: {} })];
   const rto = recoveryTimeOf(run, of, facts);
   const { timeline } = disasterResults([run], { of, rto }, facts);
   return {

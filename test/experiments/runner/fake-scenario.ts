@@ -9,6 +9,7 @@ import { QUIET_RUN } from "../../hand-made.ts";
 export function scenarioOf(policies: readonly string[], replications: number, seed = "test"): ScenarioModel {
   const head: Partial<Model> = { name: "a scenario", seed, warmUpUs: 60_000_000, horizonUs: 3_600_000_000 };
   return {
+    evidence: {},
     model: head as Model,
     policies: policies.map((name) => ({ name, profiles: [] })),
     replications,

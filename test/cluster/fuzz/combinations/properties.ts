@@ -45,7 +45,7 @@ function seriesOf({ series }: Replication, column: string, fromUs = 0): number[]
     : series.rows.slice(Math.ceil(fromUs / series.intervalUs)).map((row) => row[index] ?? 0);
 }
 
-export function summaryOfRun(run: Replication, model: Model, evidence?: EvidenceByName): Summary {
+export function summaryOfRun(run: Replication, model: Model, evidence: EvidenceByName = {}): Summary {
   const { name, seed, warmUpUs, horizonUs } = model;
   const policies = [run.policy];
   const tables = { runs: [run], summary: summarise(policies, [run]).rows, comparison: [], objectives: [] };
