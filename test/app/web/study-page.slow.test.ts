@@ -58,7 +58,7 @@ describe.skipIf(NO_BROWSER)("the steps of a study on the web page", { timeout: 6
     await dropFile(page, join(workspace.folder, "table/services.csv"));
     expect(await button(page, "Result").isDisabled()).toBe(true);
     await press(page, "Sites");
-    await button(page, "Remove").click();
+    expect(await page.evaluate(REMOVE_SITE_AND_CHOOSE_CENTRES)).toBe("centres");
     await centres().fill("north");
     await press(page, "Services");
     await press(page, "Continue");
@@ -145,6 +145,16 @@ Worker.prototype.postMessage = function (message) {
   if (message.kind === "run") window.runCount++;
   post.call(this, message);
 }; undefined`;
+
+/** Chooses a field before the next paint, as a quick user can. It returns the field that has the focus some frames later. */
+const REMOVE_SITE_AND_CHOOSE_CENTRES = `(async () => {
+  const form = document.querySelector("#step");
+  [...form.querySelectorAll("button")].find(({ textContent }) => textContent === "Remove").click();
+  while (form.querySelectorAll("[name=centres]").length > 1) await new Promise((resolve) => setTimeout(resolve));
+  form.querySelector("[name=centres]").focus();
+  await new Promise((resolve) => setTimeout(resolve, 200));
+  return document.activeElement.name;
+})()`;
 
 /** A small search could end before a click from outside arrives, so the page itself presses Stop. */
 const STOP_SEARCH = `new MutationObserver((_, observer) => {
