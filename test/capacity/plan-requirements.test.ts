@@ -150,7 +150,9 @@ describe("a failure with random times", () => {
     ...fixed,
     failures: fixed.failures.map((one) => ({ ...one, occurrence: partly({}) })),
   };
-  const versions = [fixed, random].map((model) => partly<Version>({ compiled: { model }, objectives: [] }));
+  const versions = [fixed, random].map((model) =>
+    partly<Version>({ compiled: { model, evidence: {} }, objectives: [] }),
+  );
 
   it("cannot be challenged, which leaves a gap", () => {
     expect(versions.map(canChallenge)).toEqual([true, false]);

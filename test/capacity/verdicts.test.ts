@@ -128,7 +128,7 @@ describe("the findings of a plan's runs", () => {
     });
     return findingsOf(
       partly<Parameters<typeof findingsOf>[0]>({
-        scenario: { compiled: { model } },
+        scenario: { compiled: { model, evidence: {} } },
         ownRuns: { header: { replications: 2 }, replications },
         policy: "default",
         verdicts,
