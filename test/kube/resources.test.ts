@@ -19,6 +19,7 @@ const OPTIONAL_RESOURCES: Readonly<Record<string, string>> = {
   "elbv2.k8s.aws": "targetgroupbindings",
   "gateway.networking.k8s.io": "gatewayclasses gateways httproutes referencegrants",
   "jobset.x-k8s.io": "jobsets",
+  "k8s.mariadb.com": "connections mariadbs maxscales",
   "kafka.strimzi.io": "kafkanodepools kafkas kafkatopics",
   "karpenter.sh": "nodeclaims nodepools",
   "keda.sh": "scaledjobs scaledobjects",

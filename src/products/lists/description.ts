@@ -25,6 +25,7 @@ import { DESCRIPTION as leaderWorkerSet } from "../leader-worker-set/description
 import { DESCRIPTION as linkerd } from "../linkerd/description.ts";
 import { DESCRIPTION as loki } from "../loki/description.ts";
 import { DESCRIPTION as longhorn } from "../longhorn/description.ts";
+import { DESCRIPTION as mariadbOperator } from "../mariadb-operator/description.ts";
 import { DESCRIPTION as metallb } from "../metallb/description.ts";
 import { DESCRIPTION as minio } from "../minio/description.ts";
 import { DESCRIPTION as mongodb } from "../mongodb/description.ts";
@@ -69,6 +70,7 @@ export const DESCRIPTION_BY_PRODUCT = {
   linkerd,
   loki,
   longhorn,
+  "mariadb-operator": mariadbOperator,
   metallb,
   minio,
   mongodb,

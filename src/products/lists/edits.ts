@@ -4,6 +4,7 @@ import { EDITS as consul } from "../consul/edits.ts";
 import { EDITS as galera } from "../galera/edits.ts";
 import { EDITS as istio } from "../istio/edits.ts";
 import { EDITS as kafka } from "../kafka/edits.ts";
+import { EDITS as mariadbOperator } from "../mariadb-operator/edits.ts";
 import { EDITS as metallb } from "../metallb/edits.ts";
 import { EDITS as mongodb } from "../mongodb/edits.ts";
 import { EDITS as mysql } from "../mysql/edits.ts";
@@ -22,6 +23,7 @@ export const EDITS_BY_PRODUCT = {
   galera,
   istio,
   kafka,
+  "mariadb-operator": mariadbOperator,
   metallb,
   mongodb,
   mysql,

@@ -16,6 +16,7 @@ import { OBJECTS as kuma } from "../kuma/objects.ts";
 import { OBJECTS as leaderWorkerSet } from "../leader-worker-set/objects.ts";
 import { OBJECTS as linkerd } from "../linkerd/objects.ts";
 import { OBJECTS as longhorn } from "../longhorn/objects.ts";
+import { OBJECTS as mariadbOperator } from "../mariadb-operator/objects.ts";
 import { OBJECTS as metallb } from "../metallb/objects.ts";
 import { OBJECTS as minio } from "../minio/objects.ts";
 import { OBJECTS as mongodb } from "../mongodb/objects.ts";
@@ -47,6 +48,7 @@ export const OBJECTS_BY_PRODUCT = {
   "leader-worker-set": leaderWorkerSet,
   linkerd,
   longhorn,
+  "mariadb-operator": mariadbOperator,
   metallb,
   minio,
   mongodb,

@@ -8,6 +8,7 @@ import { PROFILES as etcd } from "../etcd/profiles.ts";
 import { PROFILES as galera } from "../galera/profiles.ts";
 import { PROFILES as kafka } from "../kafka/profiles.ts";
 import { PROFILES as loki } from "../loki/profiles.ts";
+import { PROFILES as mariadbOperator } from "../mariadb-operator/profiles.ts";
 import { PROFILES as minio } from "../minio/profiles.ts";
 import { PROFILES as mongodb } from "../mongodb/profiles.ts";
 import { PROFILES as mysql } from "../mysql/profiles.ts";
@@ -30,6 +31,7 @@ export const PROFILES_BY_PRODUCT = {
   galera,
   kafka,
   loki,
+  "mariadb-operator": mariadbOperator,
   minio,
   mongodb,
   mysql,
