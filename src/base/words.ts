@@ -33,6 +33,11 @@ export function listText(names: readonly string[], max = 3): string {
   return `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
 }
 
+/** For example `a`, `a or b` or `a, b or c`. */
+export function orList(words: readonly string[]): string {
+  return words.length <= 1 ? words.join("") : `${words.slice(0, -1).join(", ")} or ${words.at(-1)}`;
+}
+
 /** For example `2Gi`, `1500Mi` or `12.4Gi`. It is a valid quantity, and rounded up so that it suffices as a request. */
 export function bytesText(bytes: number): string {
   const [mebibytes, gibibytes] = [bytes / 2 ** 20, bytes / 2 ** 30];

@@ -4,6 +4,7 @@
  */
 
 import { z } from "zod";
+import { orList } from "../base/words.ts";
 
 /**
  * Declares an optional field with its description and default. The default serves only as documentation here.
@@ -18,10 +19,6 @@ export const trueOnly = z.literal(true, { error: "expected true" });
 
 export function oneOf<const Words extends readonly [string, ...string[]]>(words: Words) {
   return z.enum(words, { error: `expected ${orList(words)}` });
-}
-
-function orList(words: readonly string[]): string {
-  return words.length === 1 ? `${words[0]}` : `${words.slice(0, -1).join(", ")} or ${words.at(-1)}`;
 }
 
 export const stringMap = z.record(

@@ -1,6 +1,8 @@
 /** The ways in which an objective can name the failures that it applies to. */
+
 import { namePattern } from "../name-pattern.ts";
 import { type TopologyTerms, termFor } from "../topology-terms.ts";
+import { orList } from "../words.ts";
 
 /** The first five are the losses that `--survive` takes. */
 export const FAILURE_CLASSES = [
@@ -121,5 +123,5 @@ export function selectorsText(
     if ("cluster" in selector) return `cluster ${selector.cluster}`;
     return "site" in selector ? `${site} ${selector.site}` : selector.name;
   });
-  return [texts.slice(0, -1).join(", "), texts.at(-1)].filter(Boolean).join(" or ");
+  return orList(texts);
 }

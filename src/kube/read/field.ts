@@ -9,6 +9,7 @@ import { closestOf } from "../../base/spelling.ts";
 import { isMapping, valueAt } from "../../base/units/plain-data.ts";
 import { parseQuantity, QUANTITY_EXPECTED, type Quantity } from "../../base/units/quantity.ts";
 import { qualifiesEveryVerdict, type WarningKind } from "../../base/warnings.ts";
+import { orList } from "../../base/words.ts";
 import { omissionAt } from "./omissions.ts";
 import { OnlyWarnings, Problems, withoutDuplicates } from "./problems.ts";
 import { isEncryptedValue } from "./sops.ts";
@@ -305,11 +306,11 @@ export class Field {
   /** Reads one of the allowed strings. The field is required unless there is a `fallback`. */
   oneOf<Word extends string>(words: readonly Word[], fallback?: Word): Word {
     const first = fallback ?? (words[0] as Word);
-    if (!this.present) return fallback ?? this.#missing(joinWithOr(words), first);
+    if (!this.present) return fallback ?? this.#missing(orList(words), first);
     const found = words.find((word) => word === this.value);
     if (found !== undefined) return found;
     const suggestion = typeof this.value === "string" ? closestOf(this.value, words) : undefined;
-    this.problem(`expected ${joinWithOr(words)}`, { suggestion, ...NOT_FREE_TEXT });
+    this.problem(`expected ${orList(words)}`, { suggestion, ...NOT_FREE_TEXT });
     return first;
   }
 
@@ -448,12 +449,6 @@ export function formatPath(path: readonly (string | number)[]): string {
     else text += `[${JSON.stringify(step)}]`;
   }
   return text;
-}
-
-function joinWithOr(words: readonly string[]): string {
-  return words.length === 1
-    ? String(words[0])
-    : `${words.slice(0, -1).join(", ")} or ${words[words.length - 1]}`;
 }
 
 function integerExpected({ min, max }: IntegerBounds): string {

@@ -1,5 +1,7 @@
 /** Asks the products for their advice. A product's advice.ts must not import this file, which loads it. */
+
 import type { CauseFacts } from "../../base/metrics/cause-facts.ts";
+import { orList } from "../../base/words.ts";
 import { ADVICE_BY_PRODUCT } from "../../products/lists/advice.ts";
 import type { ProductAdvice } from "./product-advice.ts";
 
@@ -29,8 +31,5 @@ export function adviceOfAllProducts<Answer>(ask: Question<Answer>): Answer[] {
 export function productExamples(
   topic: "failoverManager" | "confirmedWritesSetting" | "stepDownSetting",
 ): string {
-  const examples = adviceOfAllProducts((product) => product[topic]);
-  return examples.length > 1
-    ? `${examples.slice(0, -1).join(", ")} or ${examples.at(-1)}`
-    : examples.join("");
+  return orList(adviceOfAllProducts((product) => product[topic]));
 }

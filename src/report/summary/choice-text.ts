@@ -30,7 +30,7 @@ import { infiniteText } from "../../base/metrics/run-values.ts";
 import { qualifiedName } from "../../base/metrics/subject.ts";
 import { unmodelledIn } from "../../base/released-problems.ts";
 import type { TopologyTerms } from "../../base/topology-terms.ts";
-import { listText, nameText } from "../../base/words.ts";
+import { listText, nameText, orList } from "../../base/words.ts";
 import { longestWaitsOf } from "../../experiments/results/rankings.ts";
 import type { Choice } from "../../experiments/statistics/choice.ts";
 import { isClearlyLower } from "../../experiments/statistics/clearly-better.ts";
@@ -235,7 +235,7 @@ export function alternativesText(all: readonly string[]): string {
     all.length > NAMES_MAX
       ? [...all.slice(0, NAMES_MAX - 1), `one of ${all.length - NAMES_MAX + 1} more`]
       : all;
-  return names.length === 1 ? names.join() : `${names.slice(0, -1).join(", ")} or ${names.at(-1)}`;
+  return orList(names);
 }
 
 /** Follows "every objective". */
