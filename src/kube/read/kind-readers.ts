@@ -1,5 +1,6 @@
 /** The table of modelled kinds, with the API group and the reader of each. */
 
+import { present } from "../../base/assert.ts";
 import type { MeshObject } from "../api/meshes.ts";
 import type { BatchObject, KubernetesObject } from "../api/objects.ts";
 import type { WorkloadObject } from "../api/workloads.ts";
@@ -113,9 +114,7 @@ const KINDS: ReadonlyMap<string, KindReader> = new Map([
 
 /** `kind` must be one that {@link isModelled} accepts. */
 export function readerOf(kind: KubernetesObject["kind"], products: KnownProducts): KindReader {
-  const reader = findReader(kind, products);
-  if (reader === undefined) throw new Error(`${kind} has no reader`);
-  return reader;
+  return present(findReader(kind, products), "a modelled kind has a reader");
 }
 
 function findReader(kind: string, products: KnownProducts): KindReader | undefined {

@@ -120,7 +120,7 @@ function unsimulatedFieldsOf(spec: Field, topology: Topology): Warning[] {
   const isOn = (field: Field): boolean => field.booleanOr(false);
   const withoutProxy = "its pods are missing, and the operator is taken to change the primary in its place";
   if (spec.at("maxScaleRef").present) warn(spec.at("maxScaleRef"), "MaxScale", withoutProxy);
-  // Older releases can embed it.
+  // Older releases of the operator can embed it.
   if (isOn(spec.in("maxScale", "enabled"))) warn(spec.at("maxScale"), "MaxScale", withoutProxy);
   if (isOn(spec.at("suspend")))
     warn(

@@ -5,7 +5,7 @@
  * that they reach settings.ts also in a snapshot. For example, `autoFailover: false` becomes an entry of that name, and a row
  * there then removes the election and tells the user why.
  */
-import { parseGoDuration, SECOND } from "../../base/units/time.ts";
+import { DAY, formatDuration, parseGoDuration, SECOND } from "../../base/units/time.ts";
 import type { Field } from "../../kube/read/field.ts";
 import type { Mapping } from "../../kube/read/operators/manifest.ts";
 import type { CustomResource, ExpansionContext } from "../../kube/read/operators/operator.ts";
@@ -16,7 +16,7 @@ const POD_NAME_LABEL = "statefulset.kubernetes.io/pod-name";
 /** The server's default for rpl_semi_sync_master_timeout. */
 const ACK_TIMEOUT_US = 10 * SECOND;
 /** A timeout of a week outlasts any outage, and is the usual way to make the replication strictly synchronous. */
-const STRICT_TIMEOUT_US = 7 * 24 * 3600 * SECOND;
+const STRICT_TIMEOUT_US = 7 * DAY;
 
 export function ruleOf(
   { name, spec }: CustomResource,
@@ -27,7 +27,7 @@ export function ruleOf(
   const section = spec.at(topology);
   const primary = section.at("primary");
   const configuration = {
-    // Older releases call the field `automaticFailover`.
+    // Older releases of the operator call the field `automaticFailover`.
     autoFailover: primary.at("autoFailover").booleanOr(primary.at("automaticFailover").booleanOr(true)),
     suspend: spec.at("suspend").booleanOr(false),
     hasUnsimulatedField,
@@ -43,14 +43,14 @@ export function ruleOf(
   const waiting =
     timeoutUs >= STRICT_TIMEOUT_US
       ? { mode: "sync" }
-      : { mode: "semiSync", timeout: durationText(timeoutUs) };
+      : { mode: "semiSync", timeout: formatDuration(timeoutUs) };
   return {
     profile: REPLICATION_PROFILE,
     ...labels,
     replication: isSemiSync ? waiting : { mode: "async" },
     configuration: {
       ...configuration,
-      autoFailoverDelay: durationText(microsIn(primary.at("autoFailoverDelay"), 0)),
+      autoFailoverDelay: formatDuration(microsIn(primary.at("autoFailoverDelay"), 0)),
       readinessFailure: `${failureSecondsOf(spec.at("readinessProbe"))}s`,
       semiSyncWaitNoSlave: section.at("semiSyncWaitNoSlave").booleanOr(true),
       semiSyncBootAsReplica: isSemiSync && section.at("semiSyncBootAsReplica").booleanOr(false),
@@ -77,8 +77,4 @@ function microsIn(field: Field, usualUs: number): number {
   const us = text === undefined ? usualUs : text === "0" ? 0 : parseGoDuration(text);
   if (us === undefined) field.problem('expected a duration such as "10s" or "1m30s"');
   return us ?? usualUs;
-}
-
-function durationText(us: number): string {
-  return `${Math.round(us / 1000)}ms`;
 }

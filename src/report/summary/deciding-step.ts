@@ -107,7 +107,7 @@ function injectingStep(failure: string, sources: FactSources | undefined): strin
 
 /** The user can state the fact, if the scenario has a field for it, or accept the assumption. */
 function assumptionStep(reason: Reason<"doubt" | "simplification">): string {
-  // A shard of an earlier release can name a simplification that is gone.
+  // A study's shard from a later release can name a simplification that this one lacks.
   const { remedy, correction } = simplificationNamed(reason.name as SimplificationName) ?? {};
   const accept = `add an entry with accepts: ${reason.name} to spec.assumptions`;
   if (correction !== undefined) return `${correction} If it does no harm in your system, ${accept}.`;

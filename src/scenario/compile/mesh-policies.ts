@@ -1,4 +1,5 @@
 /** Finds what the products say about their meshes, and the protocol that a proxy sees. */
+import { present } from "../../base/assert.ts";
 import type { Service, ServicePort } from "../../kube/api/services.ts";
 import { isMetricsPort } from "../../kube/rules/service-clients.ts";
 import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
@@ -20,15 +21,13 @@ export const TCP_PORTS: ReadonlySet<number> = new Set([
 /** `mesh` is the name in a pod's `meshProxy`. */
 export function proxyOf(mesh: string): ProxyBehaviour {
   const proxy = MESH_FACETS.find(({ name }) => name === mesh)?.proxy;
-  if (proxy === undefined) throw new Error(`the mesh.ts of ${mesh} has no proxy`);
-  return proxy;
+  return present(proxy, "the mesh.ts of a simulated mesh has a proxy");
 }
 
 /** Returns the name of the mesh whose proxies route by VirtualServices and DestinationRules. */
 export function routingMesh(): string {
   const proxy = KNOWN_PRODUCTS.meshes.all.find(({ routing }) => routing)?.proxy;
-  if (proxy === undefined) throw new Error("no mesh routes by VirtualServices");
-  return proxy.name;
+  return present(proxy, "a mesh routes by VirtualServices").name;
 }
 
 /** The simulation has no ports, so the first one that is not for metrics stands for all. */
