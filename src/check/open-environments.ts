@@ -17,7 +17,7 @@ import { valuesFilesIn } from "../repository/discovery/chart-roots.ts";
 import { normalised, type Scan, scan } from "../repository/discovery/scan.ts";
 import { scanForScenario, withValuesElsewhere } from "../repository/discovery/scenario-search.ts";
 import { isInside } from "../repository/discovery/walk.ts";
-import { isWorkloadKind, sourceFolder } from "../repository/environments.ts";
+import { isWorkload, sourceFolder } from "../repository/environments.ts";
 import { hasMixedPaths } from "../repository/exclusions.ts";
 import {
   type ChartOptions,
@@ -123,9 +123,7 @@ export async function openEnvironments(
         const own = isConfined ? { ...from, list: checkout.from.list } : from;
         const read = readCheckInput(paths, own, { name, settings: config.settings, strict, warn });
         const input = isConfined ? { ...read, unread: [...(read.unread ?? []), ...links] } : read;
-        const files = read.documents.flatMap(({ data, file }) =>
-          isWorkloadKind(textAt(data, "kind")) ? file : [],
-        );
+        const files = read.documents.flatMap(({ data, file }) => (isWorkload(data) ? file : []));
         if (!hasMixedPaths(files, { root: checkout.root, inputs: inputs.map(normalised) })) {
           const only = { name, releases: [], input, hasWorkload: true, sources: [] };
           const environments = withProduction(selected([only], options), [name], () => true, {

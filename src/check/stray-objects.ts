@@ -8,14 +8,14 @@ import { Problems } from "../kube/read/problems.ts";
 import type { YamlDocument } from "../kube/read/yaml-document.ts";
 import { workloadKindOf } from "../kube/rules/workload-kinds.ts";
 import { namespaceOf, textAt } from "../repository/deployers/context.ts";
-import { isCompanionKind } from "../repository/environments.ts";
+import { isCompanionObject } from "../repository/environments.ts";
 
 const REASON = "it is not known which workloads it is deployed with; list the sources in seatrial.yaml";
 
 /** For an environment without workloads, which is not simulated. */
 export function strayObjects(documents: readonly YamlDocument[]): Omission[] {
   return documents
-    .filter(({ data }) => isCompanionKind(textAt(data, "kind")))
+    .filter(({ data }) => isCompanionObject(data))
     .map((document) => omissionAt(Field.root(document, new Problems()).in("metadata", "name"), REASON));
 }
 
@@ -29,7 +29,7 @@ export function misplacedObjects(
     !elsewhere.includes(document) &&
     !near.some((one) => targets(document.data, one)) &&
     far.some((one) => targets(document.data, one));
-  return strayObjects(own.filter(({ data }) => isCompanionKind(textAt(data, "kind"))).filter(isMisplaced));
+  return strayObjects(own.filter(({ data }) => isCompanionObject(data)).filter(isMisplaced));
 }
 
 function workloadsIn(documents: readonly YamlDocument[]): unknown[] {

@@ -11,8 +11,8 @@
 
 import type { YamlDocument } from "../kube/read/yaml-document.ts";
 import { ALL_SIGNS } from "../scenario/applications/signs.ts";
-import { namespaceOf, textAt } from "./deployers/context.ts";
-import { isWorkloadKind } from "./environments.ts";
+import { namespaceOf } from "./deployers/context.ts";
+import { isWorkload } from "./environments.ts";
 import type { ChartSource } from "./types.ts";
 
 const ADD_ON_CHARTS: ReadonlySet<string> = new Set([
@@ -48,9 +48,7 @@ export function isUnrelatedAddOn(
       .map((word) => word.split("."))
       .some(([, second, third = "svc"]) => second === namespace && third === "svc");
   return !documents.some(
-    ({ data }) =>
-      (isWorkloadKind(textAt(data, "kind")) && namespaceOf(data) === namespace) ||
-      leavesOf(data).some(namesHost),
+    ({ data }) => (isWorkload(data) && namespaceOf(data) === namespace) || leavesOf(data).some(namesHost),
   );
 }
 

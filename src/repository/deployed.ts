@@ -12,7 +12,7 @@ import { keyOfManifest } from "../remedies/manifests/edits.ts";
 import { isManifest } from "../scenario/init/manifests.ts";
 import { textAt } from "./deployers/context.ts";
 import { readerOf } from "./deployers/registry.ts";
-import { isWorkloadKind, sourceFolder } from "./environments.ts";
+import { isWorkload, sourceFolder } from "./environments.ts";
 import { type Blocked, uncheckedDeployer } from "./expand.ts";
 import type { Release } from "./types.ts";
 
@@ -49,10 +49,7 @@ export function deployedBy(
 export function hasWorkloads(releases: readonly Release[], blocked: readonly Blocked[]): boolean {
   const local = blocked.filter(({ destination }) => destination?.cluster === undefined);
   const { documents, gaps } = deployedBy(releases, local);
-  return (
-    documents.some(({ data }) => isWorkloadKind(textAt(data, "kind"))) ||
-    gaps.some(({ affectsVerdict }) => affectsVerdict)
-  );
+  return documents.some(({ data }) => isWorkload(data)) || gaps.some(({ affectsVerdict }) => affectsVerdict);
 }
 
 /**

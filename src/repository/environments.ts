@@ -7,6 +7,7 @@
 
 import { posix } from "node:path";
 import { sortTexts } from "../base/units/lists.ts";
+import { groupOf } from "../kube/read/api-groups.ts";
 import { workloadKindOf } from "../kube/rules/workload-kinds.ts";
 import { KNOWN_PRODUCTS } from "../products/known-products.ts";
 import { namespaceOf, textAt } from "./deployers/context.ts";
@@ -66,11 +67,11 @@ function withOnlyStage(groups: Groups, unnamed: string): Groups {
 
 /** A unit without workloads goes to the environments that have workloads in its namespaces. */
 function withCompanions(groups: Groups, unnamed: string): Groups {
-  const occupied = new Map([...groups].map(([name, own]) => [name, namespacesOf(own, isWorkloadKind)]));
+  const occupied = new Map([...groups].map(([name, own]) => [name, namespacesOf(own, isWorkload)]));
   const placed = [...groups].flatMap(([own, units]) =>
     units.flatMap((unit) => {
-      if (!unit.isOpen || namespacesOf([unit], isWorkloadKind).length > 0) return [{ name: own, unit }];
-      const needed = namespacesOf([unit], isCompanionKind);
+      if (!unit.isOpen || namespacesOf([unit], isWorkload).length > 0) return [{ name: own, unit }];
+      const needed = namespacesOf([unit], isCompanionObject);
       const fits = (name: string): boolean =>
         occupied.get(name)?.some((one) => needed.includes(one) || needed.includes("")) === true &&
         (name === own || isWelcome(unit, groups.get(name) ?? []));
@@ -88,28 +89,32 @@ function isWelcome(unit: Unit, others: readonly Unit[]): boolean {
   return others.every(({ isOpen }) => isOpen) && !rivalsIn([unit, ...others]).includes(unit);
 }
 
-/** Objects of these kinds change what happens to a workload, and are often kept apart from it. */
-export function isCompanionKind(kind: string): boolean {
+/** Such an object changes what happens to a workload, and is often kept apart from it. */
+export function isCompanionObject(data: unknown): boolean {
+  const kind = textAt(data, "kind");
+  const group = groupOf(textAt(data, "apiVersion"));
   return (
     /^(?:Service|PodDisruptionBudget|HorizontalPodAutoscaler|PriorityClass)$/.test(kind) ||
-    KNOWN_PRODUCTS.operators.some((operator) => operator.isCompanion && operator.kind === kind)
+    KNOWN_PRODUCTS.operators.some(
+      (operator) => operator.isCompanion && operator.group === group && operator.kind === kind,
+    )
   );
 }
 
-export function isWorkloadKind(kind: string): boolean {
+export function isWorkload(data: unknown): boolean {
+  const kind = textAt(data, "kind");
   return kind !== "Job" && workloadKindOf(kind) !== undefined;
 }
 
 /** "" stands for all namespaces. */
 export function namespacesOf(
   units: readonly Pick<Unit, "releases">[],
-  isWanted: (kind: string) => boolean,
+  isWanted: (data: unknown) => boolean,
 ): string[] {
   const documents = units.flatMap(({ releases }) => releases.flatMap((release) => release.documents));
   const namespaces = documents.flatMap(({ data }) => {
-    const kind = textAt(data, "kind");
-    if (!isWanted(kind)) return [];
-    return kind === "PriorityClass" ? "" : namespaceOf(data);
+    if (!isWanted(data)) return [];
+    return textAt(data, "kind") === "PriorityClass" ? "" : namespaceOf(data);
   });
   return [...new Set(namespaces)];
 }
@@ -195,7 +200,7 @@ function rivalsIn(units: readonly Unit[]): Unit[] {
 function servingObjects({ documents }: Release): string[] {
   return documents.flatMap(({ data }) => {
     const kind = textAt(data, "kind");
-    const isServing = kind === "Service" || isWorkloadKind(kind);
+    const isServing = kind === "Service" || isWorkload(data);
     return isServing ? [`${kind}/${namespaceOf(data)}/${textAt(data, "metadata", "name")}`] : [];
   });
 }

@@ -16,8 +16,8 @@ import type { Scan } from "./discovery/scan.ts";
 import { differOnlyInStage, hasOtherStage, isExample, isOtherStage } from "./discovery/stages.ts";
 import { commonFolder, isInside } from "./discovery/walk.ts";
 import {
-  isCompanionKind,
-  isWorkloadKind,
+  isCompanionObject,
+  isWorkload,
   nameOf,
   namespacesOf,
   sourceFolder,
@@ -192,12 +192,12 @@ function partsOf(
   const parts = Map.groupBy(releases.filter(mayHaveWorkload), exclusionOf);
   if (parts.size === 0) return new Map([[releases.map(exclusionOf).reduce(commonExclusion), [...releases]]]);
   const occupied = new Map(
-    [...parts].map(([kind, own]) => [kind, namespacesOf([{ releases: own }], isWorkloadKind)]),
+    [...parts].map(([kind, own]) => [kind, namespacesOf([{ releases: own }], isWorkload)]),
   );
   return Map.groupBy(releases, (release) => {
     const own = exclusionOf(release);
     if (mayHaveWorkload(release)) return own;
-    const needed = namespacesOf([{ releases: [release] }], isCompanionKind);
+    const needed = namespacesOf([{ releases: [release] }], isCompanionObject);
     const candidates = [own, undefined, ...parts.keys()].filter((kind) => parts.has(kind));
     const fitting = candidates.filter((kind) => occupied.get(kind)?.some((one) => needed.includes(one)));
     return [...fitting, ...candidates][0];
@@ -213,6 +213,6 @@ function mayHaveWorkload({ failure, gaps, documents }: Release): boolean {
   const mayHavePods = (data: unknown): boolean =>
     workloadKindOf(textAt(data, "kind")) !== undefined ||
     textAt(data, "kind") === "List" ||
-    (/\.\w+(?<!k8s\.io)\//.test(textAt(data, "apiVersion")) && !isCompanionKind(textAt(data, "kind")));
+    (/\.\w+(?<!k8s\.io)\//.test(textAt(data, "apiVersion")) && !isCompanionObject(data));
   return failure !== undefined || gaps.length > 0 || documents.some(({ data }) => mayHavePods(data));
 }

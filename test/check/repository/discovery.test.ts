@@ -123,6 +123,17 @@ describe("the search for what a repository deploys", () => {
     expect(reasons["poddisruptionbudget/other/web"]).toContain("not known which workloads");
   });
 
+  it.each([
+    ["k8s.mariadb.com", true],
+    ["networking.example.com", false],
+  ])("knows from the API group %s whether a Connection belongs to a workload", async (group, belongs) => {
+    const stages = { ...base("base", "web"), ...overlay("envs/live"), ...overlay("envs/qa") };
+    const spec = { mariaDbRef: { name: "db" } };
+    const connection = object(`${group}/v1alpha1`, "Connection", "db", { spec }, "shop");
+    const { sources } = await opened({ ...stages, "links/a.yaml": connection });
+    expect(sources.live?.includes("links/a.yaml")).toBe(belongs);
+  });
+
   it("gives a budget only to the stage in its path, and that of an example to none", async () => {
     const stages = { ...base("base", "web"), ...overlay("envs/live"), ...overlay("envs/qa") };
     const { sources } = await opened({

@@ -1,6 +1,10 @@
 import { expect, it } from "vitest";
-import { isCompanionKind } from "../../../src/repository/environments.ts";
+import { isCompanionObject } from "../../../src/repository/environments.ts";
 
 it("a ScaledObject belongs to a workload that is defined elsewhere, but a resource with pods does not", () => {
-  expect(["ScaledObject", "Rollout"].map(isCompanionKind)).toEqual([true, false]);
+  const objects = [
+    { apiVersion: "keda.sh/v1alpha1", kind: "ScaledObject" },
+    { apiVersion: "argoproj.io/v1alpha1", kind: "Rollout" },
+  ];
+  expect(objects.map(isCompanionObject)).toEqual([true, false]);
 });
