@@ -60,29 +60,29 @@ function sortedEnvironments(groups: Groups): Environment[] {
 /** If the paths name only one environment, what has no name runs there too. */
 function withOnlyStage(groups: Groups, unnamed: string): Groups {
   const units = [...groups.values()].flat();
-  const [name] = [...groups.keys()].filter((one) => one !== unnamed);
+  const [name] = [...groups.keys()].filter((group) => group !== unnamed);
   const isOne = groups.size === 2 && groups.has(unnamed) && units.every(({ isOpen }) => isOpen);
   return name !== undefined && isOne && rivalsIn(units).length === 0 ? new Map([[name, units]]) : groups;
 }
 
 /** A unit without workloads goes to the environments that have workloads in its namespaces. */
 function withCompanions(groups: Groups, unnamed: string): Groups {
-  const occupied = new Map([...groups].map(([name, own]) => [name, namespacesOf(own, isWorkload)]));
-  const placed = [...groups].flatMap(([own, units]) =>
+  const occupied = new Map([...groups].map(([name, units]) => [name, namespacesOf(units, isWorkload)]));
+  const placed = [...groups].flatMap(([home, units]) =>
     units.flatMap((unit) => {
-      if (!unit.isOpen || namespacesOf([unit], isWorkload).length > 0) return [{ name: own, unit }];
+      if (!unit.isOpen || namespacesOf([unit], isWorkload).length > 0) return [{ name: home, unit }];
       const needed = namespacesOf([unit], isCompanionObject);
       const fits = (name: string): boolean =>
-        occupied.get(name)?.some((one) => needed.includes(one) || needed.includes("")) === true &&
-        (name === own || isWelcome(unit, groups.get(name) ?? []));
-      const others = unit.stage === undefined ? [...groups.keys()] : [...new Set([own, unit.stage])];
-      const candidates = own === unnamed ? others : [fits(own) ? own : unnamed];
+        occupied.get(name)?.some((namespace) => needed.includes(namespace) || needed.includes("")) === true &&
+        (name === home || isWelcome(unit, groups.get(name) ?? []));
+      const others = unit.stage === undefined ? [...groups.keys()] : [...new Set([home, unit.stage])];
+      const candidates = home === unnamed ? others : [fits(home) ? home : unnamed];
       const names = candidates.filter(fits);
-      return (names.length === 0 ? [own] : names).map((name) => ({ name, unit }));
+      return (names.length === 0 ? [home] : names).map((name) => ({ name, unit }));
     }),
   );
   const byName = Map.groupBy(placed, ({ name }) => name);
-  return new Map([...byName].map(([name, own]) => [name, own.map(({ unit }) => unit)]));
+  return new Map([...byName].map(([name, placements]) => [name, placements.map(({ unit }) => unit)]));
 }
 
 function isWelcome(unit: Unit, others: readonly Unit[]): boolean {
@@ -123,8 +123,8 @@ function unitsOf({ releases, environment }: Tree, root: string): Unit[] {
   const [first] = releases;
   if (first === undefined) return [];
   if (environment !== undefined)
-    return [...Map.groupBy(releases, ({ cluster = environment }) => cluster)].map(([name, own]) => ({
-      releases: own,
+    return [...Map.groupBy(releases, ({ cluster = environment }) => cluster)].map(([name, ofCluster]) => ({
+      releases: ofCluster,
       names: [name],
       isOpen: false,
     }));
@@ -138,12 +138,13 @@ function unitsOf({ releases, environment }: Tree, root: string): Unit[] {
     .filter((file) => !COMMON.test(environmentOfValues(posix.basename(file)) ?? ""))
     .slice(-1)
     .map((file) => posix.relative(root, file));
-  return [...Map.groupBy(releases, (release) => nameOf(release, root))].map(([name, own]) => {
-    const isOpen = own.every(({ cluster }) => cluster === undefined);
-    if (name !== undefined) return { releases: own, names: [name, `${path} (${name})`, ...lastFile], isOpen };
+  return [...Map.groupBy(releases, (release) => nameOf(release, root))].map(([name, ofName]) => {
+    const isOpen = ofName.every(({ cluster }) => cluster === undefined);
+    if (name !== undefined)
+      return { releases: ofName, names: [name, `${path} (${name})`, ...lastFile], isOpen };
     // Unrelated charts, as in a collection of them, would otherwise share one namespace.
     return {
-      releases: own,
+      releases: ofName,
       names: source.kind === "chart" ? [lastFile[0] ?? path] : ["", path],
       isOpen: source.kind !== "chart" && !isExample,
     };
@@ -194,7 +195,9 @@ function rivalsIn(units: readonly Unit[]): Unit[] {
     ),
     ({ key }) => key,
   );
-  return [...owners.values()].flatMap((own) => (own.length > 1 ? own.map(({ unit }) => unit) : []));
+  return [...owners.values()].flatMap((definers) =>
+    definers.length > 1 ? definers.map(({ unit }) => unit) : [],
+  );
 }
 
 function servingObjects({ documents }: Release): string[] {
