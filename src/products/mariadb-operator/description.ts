@@ -7,7 +7,7 @@ export const DESCRIPTION: Description = {
     "A standalone MariaDB server, or a replication or Galera cluster whose primary the operator chooses",
   names: /mariadb-?operator|k8s\.mariadb\.com|maxscale/i,
   details: [
-    "A MariaDB becomes a StatefulSet with the Services `NAME` and `NAME-internal`. A cluster also gets `NAME-primary`, `NAME-secondary` and, by default, a budget that keeps half of its pods. The pods have no anti-affinity unless the resource asks for it. A Connection tells Seatrial which Service its clients use.",
+    "A MariaDB becomes a StatefulSet with the Services `NAME` and `NAME-internal`. A cluster also gets `NAME-primary`, `NAME-secondary` and, by default, a PodDisruptionBudget that keeps half of its pods. The pods have no anti-affinity unless the resource asks for it. A Connection tells Seatrial which Service its clients use.",
     "In both kinds of cluster, the operator moves `NAME-primary` once the primary's pod is not Ready. That needs a running operator and the API. With `autoFailover: false` or `suspend: true`, the Service stays with its pod. The first primary is a random member, and not that of `podIndex`, except in a snapshot.",
     "## Replication",
     "Writes wait for a replica for up to `semiSyncAckTimeout`, unless `semiSyncEnabled` is off. A timeout of a week or more counts as synchronous replication. A client that uses only the Service `NAME` qualifies the result, because its writes can reach a replica. A failover waits for `autoFailoverDelay`, also in a drain. Nothing stops an isolated primary, so the writes that it accepts alone are lost.",
