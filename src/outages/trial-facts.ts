@@ -50,6 +50,8 @@ export interface TrialFacts {
   readonly emptyTurn?: string | undefined;
   /** The longest node monitor grace period. */
   readonly graceUs?: Micros;
+  /** The Services that users call, such as `service/shop/web`. The most important comes first. */
+  readonly entryServices: readonly string[];
   /** The applications that serve by a quorum or through a primary. */
   readonly applications?: readonly string[];
   /** The data stores that may lose writes. */
@@ -135,6 +137,7 @@ export function trialFactsOf(compiled: ModelWithEvidence): TrialFacts {
     separateFailures: separateFailuresOf(model),
     ...emptyTurnOf(model),
     graceUs: Math.max(...gracePeriodsOf(model)),
+    entryServices: entryServicesOf(model),
     applications: storeRulesOf(model).map(({ name }) => name),
     caches: cachesOf(model),
     hasFixedNodes: model.clusters === undefined && model.autoscaling?.nodes === undefined,
@@ -151,6 +154,14 @@ export function trialFactsOf(compiled: ModelWithEvidence): TrialFacts {
     simplifications: simplificationFactsOf(compiled),
     ...(model.failures.some(({ sampleOf }) => sampleOf) && { selection: machinesTried(model) }),
   };
+}
+
+function entryServicesOf({ traffic, discovery }: Model): string[] {
+  const subjectFor = ({ namespace, service }: { namespace: string; service: string }): string =>
+    `service/${namespace}/${service}`;
+  const called = new Set(discovery?.calls.map(subjectFor));
+  const exposed = traffic.filter(({ inCluster }) => !inCluster).map(subjectFor);
+  return exposed.length > 0 ? exposed : traffic.map(subjectFor).filter((service) => !called.has(service));
 }
 
 function requiredRecovery(
