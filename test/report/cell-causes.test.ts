@@ -36,7 +36,12 @@ describe("the cause below the table of services", () => {
     ["missed", [], ["cell", "remedy"]],
     ["met", [], ["cell"]],
   ])("takes the right sentences for a cell that is %s (%#)", (state, explanation, expected) => {
-    const cell = { state, cause: "cell", remedy: "remedy" };
+    const cell = {
+      state,
+      cause: "cell",
+      remedy: "remedy",
+      ...(state === "atRisk" && { statesRisk: true as const }),
+    };
     const parts = causeParts({ row: { metric: "rto" }, cell, course: undefined, explanation });
     expect(parts.map(({ text }) => text)).toEqual(expected);
   });

@@ -110,14 +110,15 @@ describe("the table of services", () => {
     expect(cellOf("orders")?.cause).toContain("orders needs api");
   });
 
-  it("ticks a cell only after the challenge, and a PASS has no remedies and no red number", async () => {
+  it("notes a cell that is met without the challenge, and a PASS has no remedies and no red number", async () => {
     const objectives = [rto("8m", { under: ["anyCentre"] })];
     const passed = await reportOf("passed", objectives);
     expect([passed.verdict.status, passed.states[0]]).toEqual(["pass", ["web", "met", "unjudged"]]);
     expect(passed.advice.items).toEqual([]);
     expect(passed.verdict.numbers.map(({ health }) => health)).not.toContain("down");
     const unchallenged = await reportOf("unchallenged", objectives, "--no-challenge");
-    expect(unchallenged.states[0]).toEqual(["web", "metSoFar", "unjudged"]);
+    expect(unchallenged.states[0]).toEqual(["web", "met", "unjudged"]);
+    expect([passed.table.isUnsearched, unchallenged.table.isUnsearched]).toEqual([undefined, true]);
   });
 
   it("does not call an objective missed if the run ended before its bound", async () => {

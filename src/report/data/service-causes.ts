@@ -25,8 +25,10 @@ export interface CellEvidence {
   readonly incident: string;
   /** A time of that run at which the map shows the harm. It is null if there was none. */
   readonly atSeconds: number | null;
-  /** Full sentences, or "" if there was no harm or its cause is not known. For a cell at risk, they state the risk. */
+  /** Full sentences, or "" if there was no harm or its cause is not known. */
   readonly cause: string;
+  /** Set if `cause` states the placement or the doubt that puts the cell at risk, and not what happened in its run. */
+  readonly statesRisk?: true;
   /** What to try against that cause, as full sentences, or "". */
   readonly remedy: string;
   /** The stages of the Service's recovery in that run. It is absent if no outage of its own requests ended. */
@@ -73,10 +75,12 @@ export function riskOf({
   state,
   risks: [risk],
   doubt,
-}: Pick<JudgedValue, "state" | "risks" | "doubt">): Omit<Harm, "atSeconds"> | undefined {
+}: Pick<JudgedValue, "state" | "risks" | "doubt">):
+  | Pick<CellEvidence, "cause" | "remedy" | "statesRisk">
+  | undefined {
   if (state !== "atRisk") return undefined;
-  if (risk) return { cause: `${capitalised(riskClause(risk))}.`, remedy: remedyOf(risk) };
-  return doubt === undefined ? undefined : { cause: `${doubt}.`, remedy: "" };
+  if (risk) return { cause: `${capitalised(riskClause(risk))}.`, remedy: remedyOf(risk), statesRisk: true };
+  return doubt === undefined ? undefined : { cause: `${doubt}.`, remedy: "", statesRisk: true };
 }
 
 /** A risk without an exposure has no remedy of its own. Its advice refers to a command that only the verdict shows. */

@@ -17,7 +17,7 @@ import { rtoCell, storeCell } from "../recovery-text.ts";
 import { worstVerdict } from "../summary/objectives.ts";
 import type { Summary } from "../summary/types.ts";
 import { type CalleeDowntime, type CallGraph, calleeDowntimes, downtimeRank } from "./callee-outages.ts";
-import { CELL_STATES, type CellState } from "./service-states.ts";
+import { CELL_STATES, type CellState, urgencyOf } from "./service-states.ts";
 import type { TableSubject } from "./service-subjects.ts";
 
 export interface JudgedValue extends Value {
@@ -34,6 +34,8 @@ export interface JudgedValue extends Value {
   readonly risks: readonly Risk[];
   /** Set if a doubt makes the state `atRisk`. It is a clause that begins with "If". */
   readonly doubt?: string;
+  /** Set if the objective is met, but the challenge has not searched all placements for a miss. */
+  readonly isUnsearched?: true;
 }
 
 interface Value {
@@ -68,7 +70,13 @@ export function judgedValue(
 
   const objective = verdict && !verdict.met ? verdict.objective : strictestObjective(subject, outcome, input);
   const cell = { subject, outcome, input, summary, verdicts, value, objective };
-  const { state, note = "", risk, doubt } = harmState(cell) ?? riskState(cell) ?? metState(cell);
+  const {
+    state,
+    note = "",
+    risk,
+    doubt,
+    isUnsearched,
+  } = harmState(cell) ?? riskState(cell) ?? metState(cell);
   const bound = objective?.atMost;
   const { seconds, text } = value;
   const isPlain = seconds !== null && text === amountText(seconds, "s");
@@ -84,18 +92,18 @@ export function judgedValue(
     note,
     risks: risk ? [risk] : state === "missed" ? risksOf(cell) : [],
     ...(doubt && { doubt }),
+    ...(isUnsearched && { isUnsearched }),
     objective: objective ? boundOf(objective) : "",
     usedFraction: bound === undefined || !seconds ? 0 : Math.min(Number.MAX_VALUE, seconds / bound),
   };
 }
 
-/** A value that no objective covers comes before a met one that is lower, so that a tick never hides it. */
+/** A value that no objective covers comes before a met one that is lower, so that the met one never hides it. */
 export function worseValueFirst(a: JudgedValue, b: JudgedValue): number {
   const rankOf = ({ state }: JudgedValue): number => CELL_STATES.indexOf(state);
-  const quiet = CELL_STATES.indexOf("metSoFar");
   const [first, second] = [a.seconds ?? -1, b.seconds ?? -1];
   const longerFirst = Number(second > first) - Number(second < first);
-  return Math.min(rankOf(a), quiet) - Math.min(rankOf(b), quiet) || longerFirst || rankOf(a) - rankOf(b);
+  return urgencyOf(a.state) - urgencyOf(b.state) || longerFirst || rankOf(a) - rankOf(b);
 }
 
 function measuredValue(
@@ -220,6 +228,7 @@ interface State {
   readonly note?: string;
   readonly risk?: Risk;
   readonly doubt?: string;
+  readonly isUnsearched?: boolean;
 }
 
 function harmState(cell: Cell): State | undefined {
@@ -231,14 +240,15 @@ function harmState(cell: Cell): State | undefined {
     (reason.kind === "runTooShort" &&
       (reason.about === "data" ? subject.metric === "rpo" : isAboutMetric(reason)));
   const isCertain = reasons.some((reason) => reason.kind === "objective" && isAboutMetric(reason));
-  if (!isCertain && reasons.some(isOpen)) return { state: "undecided" };
+  if (!isCertain && reasons.some(isOpen))
+    return { state: "undecided", note: "the runs do not decide it, which fails the scenario" };
   if (verdicts.some(isMissed)) return { state: "missed" };
   const missesRequirement = subject.kind === "service" && reasons.some(({ kind }) => kind === "requirement");
   return missesRequirement ? { state: "missed", note: "a requirement is missed" } : undefined;
 }
 
 /** The reasons against a PASS that concern the RTO or the RPO of their subject. */
-const WARNINGS: Readonly<Record<TableSubject["metric"], Partial<Record<ReasonKind, string>>>> = {
+const RISK_NOTES: Readonly<Record<TableSubject["metric"], Partial<Record<ReasonKind, string>>>> = {
   rto: {
     wasDown: "it was down before the failure",
     openOutage: "the run ended during the outage",
@@ -273,20 +283,20 @@ function riskState(cell: Cell): State | undefined {
   if (reasons.some((reason) => reason.kind === "missedRuns" && reason.metric === subject.metric))
     return { state: "atRisk", note: missedRunsText(cell) };
   if (reasons.some((reason) => reason.kind === "missedForPart" && reason.bounded === subject.metric))
-    return { state: "warning", note: "it misses the objective for a larger loss" };
-  const [warning] = reasons.flatMap(({ kind }) => WARNINGS[subject.metric][kind] ?? []);
-  if (warning !== undefined) return { state: "warning", note: warning };
-  // After a FAIL, that is true of every cell, which "met so far" says.
+    return { state: "atRisk", note: "it misses the objective for a larger loss" };
+  const [note] = reasons.flatMap(({ kind }) => RISK_NOTES[subject.metric][kind] ?? []);
+  if (note !== undefined) return { state: "atRisk", note };
+  // After a FAIL, that is true of every cell, which one note under the table says.
   if (summary.verdict.status === "warn" && hasUntriedPlacement(cell))
-    return { state: "warning", note: "a worse placement was not simulated" };
+    return { state: "atRisk", note: "a worse placement was not simulated" };
 
   for (const reason of summary.judgement.reasons) {
     if (objective === undefined || !isUnder(reason, outcome)) continue;
     if (reason.kind === "lateFailure")
-      return { state: "warning", note: "the run ended too soon after the failure" };
+      return { state: "atRisk", note: "the run ended too soon after the failure" };
     if (reason.kind !== "simplification" || !reason.metrics.includes(subject.metric)) continue;
     if (reason.subjects?.some((one) => subject.aliases.includes(one)) ?? true)
-      return { state: "warning", note: `this assumes that ${reason.text}` };
+      return { state: "atRisk", note: `this assumes that ${reason.text}` };
   }
   return undefined;
 }
@@ -328,8 +338,9 @@ function metState(cell: Cell): State {
   const isUnsearched =
     row?.isUnsearched || (hasEndedEarly && !row?.isSearched) || summary.verdict.challenged === false;
   return {
-    state: isUnsearched || hasUntriedPlacement(cell) ? "metSoFar" : "met",
+    state: "met",
     note: missedRunsText(cell),
+    isUnsearched: isUnsearched || hasUntriedPlacement(cell),
   };
 }
 

@@ -1,22 +1,45 @@
-/** The states of a cell in the table of services. The pages import them, so this file imports nothing. */
+/**
+ * The states of a cell in the table of services, and the three words in which every screen gives a result. The pages import
+ * them, so this file imports nothing.
+ */
 
 /**
  * From the worst to the best:
  * - `missed`: an objective or a requirement is missed
- * - `undecided`: the runs cannot show that the objective holds, which fails the scenario too
- * - `atRisk`: the objective is met, but missed in some runs, on another placement or under a doubt
- * - `warning`: the assessment has another reason against a PASS here
- * - `metSoFar`: the objective is met in the runs, but the challenge has not searched for a miss
+ * - `undecided`: the runs cannot show that the objective holds. It reads as "at risk", but it fails the scenario, and so
+ *   comes before the other risks.
+ * - `atRisk`: the assessment has a reason against a PASS here, such as a miss on another placement, a doubt, or harm that no
+ *   objective bounds
  * - `met`: the objective is met
  * - `unjudged`: no objective that the user has chosen applies, or the runs have not tested it
  */
-export const CELL_STATES = [
-  "missed",
-  "undecided",
-  "atRisk",
-  "warning",
-  "metSoFar",
-  "met",
-  "unjudged",
-] as const;
+export const CELL_STATES = ["missed", "undecided", "atRisk", "met", "unjudged"] as const;
 export type CellState = (typeof CELL_STATES)[number];
+
+const AT_RISK = { word: "at risk", mark: "?" };
+
+const RESULTS: Readonly<Record<CellState, { readonly word: string; readonly mark: string }>> = {
+  missed: { word: "missed", mark: "✕" },
+  undecided: AT_RISK,
+  atRisk: AT_RISK,
+  met: { word: "met", mark: "" },
+  unjudged: { word: "", mark: "" },
+};
+
+/** Returns "" for a value that is not judged. */
+export function resultWord(state: CellState): string {
+  return RESULTS[state].word;
+}
+
+/** Returns "" for a value that needs no attention. */
+export function resultMark(state: CellState): string {
+  return RESULTS[state].mark;
+}
+
+/** A lower number needs more attention. The states that need none have the same number. */
+export function urgencyOf(state: CellState): number {
+  return Math.min(CELL_STATES.indexOf(state), CELL_STATES.indexOf("met"));
+}
+
+/** Stands once under a table in which something is met without its whole challenge, as after a miss. */
+export const UNSEARCHED_NOTE = "What is met was not fully searched for worse placements.";

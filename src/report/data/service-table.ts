@@ -22,7 +22,7 @@ import { statedObjectives } from "../summary/objectives.ts";
 import type { ObjectiveResult, Summary } from "../summary/types.ts";
 import { type CellEvidence, evidenceOf } from "./service-causes.ts";
 import { type JudgedValue, judgedValue, worseValueFirst } from "./service-cells.ts";
-import { CELL_STATES, type CellState } from "./service-states.ts";
+import { CELL_STATES, type CellState, urgencyOf } from "./service-states.ts";
 import { type TableSubject, tableSubjects } from "./service-subjects.ts";
 
 export interface ServiceTable {
@@ -34,6 +34,8 @@ export interface ServiceTable {
   readonly opening: CellPosition | null;
   /** Set if the column of a lost node does not stand for every node. */
   readonly limit?: string;
+  /** Set if a cell is met without the whole search for worse placements. The table then needs `UNSEARCHED_NOTE`. */
+  readonly isUnsearched?: true;
 }
 
 export interface CellPosition {
@@ -96,6 +98,7 @@ export function serviceTableOf(input: ScenarioResults, summary: Summary, model: 
     })),
     opening: openingOf(placed, named),
     ...(partial && { limit: `Only ${partial} failed, and the loss of another can be worse.` }),
+    ...(placed.some(({ value }) => value.isUnsearched) && { isUnsearched: true }),
   };
 }
 
@@ -120,8 +123,8 @@ export function showsObjective(table: ServiceTable | null, result: ObjectiveResu
 /** The states by which a cell shows each status of an objective. */
 const STATES_BY_STATUS: Readonly<Record<VerdictStatus, readonly CellState[]>> = {
   fail: ["missed", "undecided"],
-  warn: ["atRisk", "warning"],
-  pass: ["metSoFar", "met"],
+  warn: ["atRisk"],
+  pass: ["met"],
   none: ["unjudged"],
 };
 
@@ -216,13 +219,9 @@ function kindTitle(
   }
 }
 
-/** The states from `metSoFar` on need no attention, so those values are in the order of how close they come to their bounds. */
+/** The values of the same urgency are in the order of how close they come to their bounds. */
 function moreUrgentFirst(a: JudgedValue, b: JudgedValue): number {
-  return urgencyOf(a) - urgencyOf(b) || b.usedFraction - a.usedFraction || worseValueFirst(a, b);
-}
-
-function urgencyOf({ state }: JudgedValue): number {
-  return Math.min(CELL_STATES.indexOf(state), CELL_STATES.indexOf("metSoFar"));
+  return urgencyOf(a.state) - urgencyOf(b.state) || b.usedFraction - a.usedFraction || worseValueFirst(a, b);
 }
 
 const KIND_ORDER: readonly TableSubject["kind"][] = ["service", "called", "store", "cache"];
@@ -249,7 +248,7 @@ function openingOf(
   const byUrgency = placed.toSorted((a, b) => moreUrgentFirst(a.value, b.value));
   const worst = present(byUrgency[0], "a table has a value");
   const stated = byUrgency.find(({ value }) => isNamed(value, named));
-  if (stated && urgencyOf(stated.value) === urgencyOf(worst.value)) return stated.position;
+  if (stated && urgencyOf(stated.value.state) === urgencyOf(worst.value.state)) return stated.position;
   const isAboutOtherMetric = named?.status === "fail" && !STATES_BY_STATUS.fail.includes(worst.value.state);
   return isAboutOtherMetric ? null : worst.position;
 }

@@ -34,10 +34,12 @@ export function serviceTableProblems(report: RunReport | undefined, json: unknow
   const opening = table?.opening && table.rows[table.opening.row]?.cells[table.opening.column];
   return [
     verdict.status !== "fail" && isRed() && "a cell is red without a FAIL",
-    verdict.status === "pass" && has(["atRisk", "warning"]) && "a cell warns beside a PASS",
-    verdict.label === "MET" && has(["met"]) && "a cell is met without the challenge",
-    cells.some(({ state, objective }) => state.startsWith("met") && objective === "") &&
-      "a cell meets no objective",
+    verdict.status === "pass" && has(["atRisk"]) && "a cell warns beside a PASS",
+    verdict.label === "MET" &&
+      has(["met"]) &&
+      !table?.isUnsearched &&
+      "a cell is met without the challenge, and without the note",
+    cells.some(({ state, objective }) => state === "met" && objective === "") && "a cell meets no objective",
     opening && isRed() && !["missed", "undecided"].includes(opening.state) && "the opening cell is not red",
     typeof opening?.replication === "number" &&
       !screen.runs.some(({ playback }) => playback.replication === opening.replication) &&

@@ -1,8 +1,8 @@
 /** Every service's RTO and RPO on paper: the table of the first screen, with all its rows. */
-import { CELL_STATES } from "../../data/service-states.ts";
+import { resultMark, resultWord, UNSEARCHED_NOTE } from "../../data/service-states.ts";
 import type { ServiceCell, ServiceTable } from "../../data/service-table.ts";
 import { Prose } from "../common/prose.tsx";
-import { CELL_LOOKS, objectivesText, rowTitle } from "../result/cell-looks.ts";
+import { keyStates, objectivesText, rowTitle } from "../result/cell-looks.ts";
 import { Table } from "./printed-parts.tsx";
 
 interface ServicesProps extends ServiceTable {
@@ -11,12 +11,14 @@ interface ServicesProps extends ServiceTable {
   readonly notes: readonly string[];
 }
 
-export function Services({ columns, rows, isFirst, notes }: ServicesProps) {
-  const cells = rows.flatMap((row) => row.cells.filter((cell) => cell !== null));
-  const key = CELL_STATES.filter((state) => cells.some((cell) => cell.state === state)).map((state) => {
-    const { mark, label } = CELL_LOOKS[state];
-    return `${mark || "No mark:"} ${label}${state === "metSoFar" ? ", without a search for a worse placement of the pods" : ""}.`;
-  });
+export function Services({ columns, rows, isUnsearched, isFirst, notes }: ServicesProps) {
+  const key = [
+    ...keyStates(rows).map((state) => `${resultMark(state)} ${resultWord(state)}.`),
+    ...(rows.some(({ cells }) => cells.some((cell) => cell?.state === "unjudged"))
+      ? ["A value in italics is not judged."]
+      : []),
+    ...(isUnsearched ? [UNSEARCHED_NOTE] : []),
+  ];
   const called =
     isFirst && rows.some(({ kind }) => kind === "called")
       ? [
@@ -43,7 +45,7 @@ export function Services({ columns, rows, isFirst, notes }: ServicesProps) {
 function Value({ text, state }: ServiceCell) {
   return (
     <span data-state={state}>
-      <Prose text={`${text}\u00a0${CELL_LOOKS[state].mark}`} />
+      <Prose text={`${text}\u00a0${resultMark(state)}`} />
     </span>
   );
 }

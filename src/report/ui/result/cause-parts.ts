@@ -6,7 +6,7 @@ import type { ServiceCell, ServiceTableRow } from "../../data/service-table.ts";
 
 export interface Explained {
   readonly row: Pick<ServiceTableRow, "metric"> | undefined;
-  readonly cell: Pick<ServiceCell, "state" | "cause" | "remedy"> | undefined;
+  readonly cell: Pick<ServiceCell, "state" | "cause" | "remedy" | "statesRisk"> | undefined;
   /** The recovery from the cell's failure, if a runbook has a part in it. */
   readonly course: Course | undefined;
   /** The verdict's cause and next step. It is empty once the reader has selected another cell than the verdict's. */
@@ -21,15 +21,15 @@ export function causeParts({ row, cell, course, explanation }: Explained): Expla
   );
   if (row === undefined || cell === undefined || cell.cause === "") return parts;
   const steps = parts.filter(({ label }) => label !== "Cause");
-  if (steps.length < parts.length && cell.state !== "atRisk") return parts;
+  if (steps.length < parts.length && !cell.statesRisk) return parts;
 
-  const isInTime = cell.state === "met" || cell.state === "metSoFar";
+  const isInTime = cell.state === "met";
   const [recovery] = course?.tables ?? [];
   // If a runbook ends an outage in time, its stages say more about the length than the cause of the failed requests does.
   if (recovery !== undefined && row.metric === "rto" && isInTime) return [stagesPart(recovery), ...steps];
   // The verdict's advice can be for another risk than the cell's.
   const isOfRisk = ({ label, isSolution }: ExplanationPart): boolean =>
-    label === "Try" && !isSolution && cell.state === "atRisk" && cell.remedy !== "";
+    label === "Try" && !isSolution && cell.statesRisk === true && cell.remedy !== "";
   const advice = steps.map((step) => (isOfRisk(step) ? { ...step, text: cell.remedy } : step));
   // The verdict's own step takes account of the fixes that were simulated.
   const isAdvised = parts.length === 0 && cell.remedy !== "" && !isInTime && cell.state !== "unjudged";

@@ -1,23 +1,23 @@
-/** How each state of a cell is shown. A mark and words always accompany the colour. */
+/** How each state of a cell is shown. A mark and words accompany the colour of a cell that needs attention. */
 import type { Health } from "../../data/report.ts";
-import type { CellState } from "../../data/service-states.ts";
+import { type CellState, resultMark, resultWord } from "../../data/service-states.ts";
 import type { ServiceCell, ServiceTableRow } from "../../data/service-table.ts";
 
-interface CellLook {
-  readonly health: Health;
-  readonly mark: string;
-  readonly label: string;
-}
-
-export const CELL_LOOKS: Readonly<Record<CellState, CellLook>> = {
-  missed: { health: "down", mark: "✕", label: "missed" },
-  undecided: { health: "down", mark: "?", label: "not decided" },
-  atRisk: { health: "degraded", mark: "!", label: "at risk" },
-  warning: { health: "degraded", mark: "△", label: "warning" },
-  metSoFar: { health: "unknown", mark: "○", label: "met so far" },
-  met: { health: "ok", mark: "✓", label: "met" },
-  unjudged: { health: "unknown", mark: "", label: "not judged" },
+export const CELL_HEALTH: Readonly<Record<CellState, Health>> = {
+  missed: "down",
+  undecided: "degraded",
+  atRisk: "degraded",
+  met: "ok",
+  unjudged: "unknown",
 };
+
+/** Returns one state for each mark that the cells have, the worst first. */
+export function keyStates(rows: readonly ServiceTableRow[]): CellState[] {
+  const marks = new Set(
+    rows.flatMap(({ cells }) => cells.flatMap((cell) => (cell ? resultMark(cell.state) : []))),
+  );
+  return (["missed", "atRisk"] as const).filter((state) => marks.has(resultMark(state)));
+}
 
 /** For example `RTO of web`. */
 export function rowTitle({ kind, metric, name }: ServiceTableRow): string {
@@ -26,8 +26,9 @@ export function rowTitle({ kind, metric, name }: ServiceTableRow): string {
 
 /** For example `objective 4m, missed`. */
 export function resultText({ state, objective }: ServiceCell): string {
-  if (objective === "") return state === "unjudged" ? "no objective" : CELL_LOOKS[state].label;
-  return `objective ${objective}, ${CELL_LOOKS[state].label}`;
+  const word = resultWord(state);
+  if (objective === "") return word || "no objective";
+  return `objective ${objective}${word && `, ${word}`}`;
 }
 
 /** For example `4m / site 1h`. */

@@ -1,5 +1,5 @@
 /** Chooses the rows of the table of services that fit on the first screen. */
-import { CELL_STATES } from "../../data/service-states.ts";
+import { urgencyOf } from "../../data/service-states.ts";
 import type { ServiceCell } from "../../data/service-table.ts";
 
 interface Row {
@@ -8,11 +8,10 @@ interface Row {
 
 /** Returns at most `max` indices in ascending order: that of the opening row, and those of the rows that most need attention. */
 export function firstRows(rows: readonly Row[], opening: number | undefined, max: number): number[] {
-  const quiet = CELL_STATES.indexOf("metSoFar");
-  const urgencyOf = ({ cells }: Row): number =>
-    Math.min(quiet, ...cells.flatMap((cell) => (cell ? CELL_STATES.indexOf(cell.state) : [])));
+  const urgencyOfRow = ({ cells }: Row): number =>
+    Math.min(urgencyOf("met"), ...cells.flatMap((cell) => (cell ? urgencyOf(cell.state) : [])));
   return rows
-    .map((row, index) => ({ index, urgency: index === opening ? -1 : urgencyOf(row) }))
+    .map((row, index) => ({ index, urgency: index === opening ? -1 : urgencyOfRow(row) }))
     .sort((a, b) => a.urgency - b.urgency)
     .slice(0, max)
     .map(({ index }) => index)

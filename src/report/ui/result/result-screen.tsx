@@ -10,7 +10,6 @@ import type { Brief } from "../../data/run-brief.ts";
 import type { ShownRun } from "../../data/run-screen.ts";
 import type { CellPosition, ServiceCell } from "../../data/service-table.ts";
 import { Verdict } from "../verdict/verdict.tsx";
-import { CELL_LOOKS } from "./cell-looks.ts";
 import { ObjectiveTable } from "./objective-table.tsx";
 import { ResultCause } from "./result-cause.tsx";
 import { type FoldContents, type FoldName, ResultFolds } from "./result-folds.tsx";
@@ -108,7 +107,9 @@ export function ResultScreen({
           <ResultMap
             run={run}
             cell={cell}
-            isMissed={cell ? CELL_LOOKS[cell.state].health === "down" : verdict.status === "fail"}
+            isMissed={
+              cell ? cell.state === "missed" || cell.state === "undecided" : verdict.status === "fail"
+            }
             onReplay={run ? () => replayRun(undefined) : cell && loaderOf?.(cell)}
           />
         )}

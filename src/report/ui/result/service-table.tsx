@@ -2,10 +2,10 @@
 import "./service-table.css";
 import { useState } from "preact/hooks";
 import { countText } from "../../../base/words.ts";
-import { CELL_STATES } from "../../data/service-states.ts";
-import type { CellPosition, ServiceCell, ServiceTable, ServiceTableRow } from "../../data/service-table.ts";
+import { resultMark, resultWord, UNSEARCHED_NOTE } from "../../data/service-states.ts";
+import type { CellPosition, ServiceTable, ServiceTableRow } from "../../data/service-table.ts";
 import { Prose } from "../common/prose.tsx";
-import { CELL_LOOKS, objectivesText, resultText, rowTitle } from "./cell-looks.ts";
+import { CELL_HEALTH, keyStates, objectivesText, resultText, rowTitle } from "./cell-looks.ts";
 import { firstRows } from "./first-rows.ts";
 
 interface ServiceGridProps {
@@ -69,7 +69,7 @@ export function ServiceGrid({ table, selected, onSelect }: ServiceGridProps) {
                       <button
                         type="button"
                         data-state={cell.state}
-                        data-health={CELL_LOOKS[cell.state].health}
+                        data-health={CELL_HEALTH[cell.state]}
                         aria-label={`${rowTitle(one)}, ${columns[column]}: ${cell.text}, ${resultText(cell)}`}
                         aria-pressed={selected?.row === row && selected.column === column}
                         tabIndex={tabStop.row === row && tabStop.column === column ? 0 : -1}
@@ -78,7 +78,7 @@ export function ServiceGrid({ table, selected, onSelect }: ServiceGridProps) {
                         <span>
                           <Prose text={cell.text} />
                         </span>
-                        <i aria-hidden="true">{CELL_LOOKS[cell.state].mark}</i>
+                        <i aria-hidden="true">{resultMark(cell.state)}</i>
                       </button>
                     )}
                   </td>
@@ -98,7 +98,7 @@ export function ServiceGrid({ table, selected, onSelect }: ServiceGridProps) {
           {showsAll ? "Show fewer rows" : moreText(hidden)}
         </button>
       )}
-      <Key cells={rows.flatMap(({ cells }) => cells.filter((cell) => cell !== null))} limit={table.limit} />
+      <Key {...table} />
     </>
   );
 }
@@ -108,22 +108,20 @@ function moreText(hidden: readonly ServiceTableRow[]): string {
   return `Show all rows (${countText(hidden.length, "more row")}${missed > 0 ? `, ${missed} with a miss` : ""})`;
 }
 
-function Key({
-  cells,
-  limit,
-}: {
-  readonly cells: readonly ServiceCell[];
-  readonly limit: string | undefined;
-}) {
-  const states = CELL_STATES.filter((state) => cells.some((cell) => cell.state === state));
+function Key({ rows, limit, isUnsearched }: ServiceTable) {
   return (
     <p class="services-key muted">
-      <span>The worst of all runs. {limit} Select a value to see its run.</span>
-      {states.map((state) => (
-        <span key={state} data-state={state} data-health={CELL_LOOKS[state].health}>
-          <i aria-hidden="true">{CELL_LOOKS[state].mark || "grey:"}</i> {CELL_LOOKS[state].label}
+      <span>
+        The worst of all runs. {limit} {isUnsearched && UNSEARCHED_NOTE} Select a value to see its run.
+      </span>
+      {keyStates(rows).map((state) => (
+        <span key={state} data-state={state} data-health={CELL_HEALTH[state]}>
+          <i aria-hidden="true">{resultMark(state)}</i> {resultWord(state)}
         </span>
       ))}
+      {rows.some(({ cells }) => cells.some((cell) => cell?.state === "unjudged")) && (
+        <span>grey: not judged</span>
+      )}
     </p>
   );
 }
