@@ -3,7 +3,14 @@
 import { type ConditionRow, isQuorumOutage } from "../base/metrics/conditions.ts";
 import { quorumEnd } from "../base/metrics/outage-ends.ts";
 import { type Micros, SECOND } from "../base/units/time.ts";
-import { courseAtEnd, firstFailureUs, isLasting, type OutageRun, slowerFirst } from "./recovery-time.ts";
+import {
+  courseAtEnd,
+  firstFailureUs,
+  hasOutlastedRepairs,
+  isLasting,
+  type OutageRun,
+  slowerFirst,
+} from "./recovery-time.ts";
 import type { TrialFacts } from "./trial-facts.ts";
 import {
   type CapacityLeft,
@@ -32,7 +39,9 @@ function quorumIn(run: OutageRun, of: string, facts: TrialFacts): QuorumOutcome 
   const times = rows.map((row): RecoveryTime => {
     const end = quorumEnd(run, row);
     const course = courseOfEnd(end) ?? courseAtEnd(run, facts, isLasting(row));
-    return { replication, value, censored: end === "none", end, course };
+    const censored = end === "none";
+    const outlastsRepair = censored && course === "untilRepair" && hasOutlastedRepairs(run, facts);
+    return { replication, value, censored, end, course, ...(outlastsRepair && { outlastsRepair }) };
   });
   const [lostFor = { replication, value, censored: false, end: "automatic", course: "recovers" }] =
     times.sort(slowerFirst);

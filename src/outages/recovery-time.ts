@@ -125,14 +125,21 @@ function wasOverloadedBefore(run: OutageRun, service: string, atUs: Micros): boo
 
 /** Returns the Service's worst recovery in the run. */
 export function recoveryTimeOf(run: OutageRun, service: string, facts: TrialFacts): RecoveryTime {
-  const timeOf = (us: Micros, end: OutageEnd): RecoveryTime => ({
-    replication: run.replication,
-    value: us / SECOND,
-    censored: end === "none",
-    end,
-    course: courseOfEnd(end) ?? lastingCourse(run, service, facts),
-    ...(end === "none" && endsWithDamage(run) && { needsRestore: true }),
-  });
+  const timeOf = (us: Micros, end: OutageEnd): RecoveryTime => {
+    const censored = end === "none";
+    const course = courseOfEnd(end) ?? lastingCourse(run, service, facts);
+    const needsRestore = censored && endsWithDamage(run);
+    const isLeftDown = censored && course === "untilRepair" && !needsRestore;
+    return {
+      replication: run.replication,
+      value: us / SECOND,
+      censored,
+      end,
+      course,
+      ...(needsRestore && { needsRestore }),
+      ...(isLeftDown && hasOutlastedRepairs(run, facts, service) && { outlastsRepair: true }),
+    };
+  };
   const times = rowsOf(run, service).map((row) => {
     const { rtoUs, censored } = recoveryIn(row, service);
     // A harmless failure just before the end of the run is censored at 0.
@@ -142,7 +149,23 @@ export function recoveryTimeOf(run: OutageRun, service: string, facts: TrialFact
   return times.sort(slowerFirst)[0] ?? timeOf(0, "automatic");
 }
 
-/** A study keeps only the metrics of a run, so they get a mark where the recovery table would say "no recovery". */
+/**
+ * Whether a harm that lasts at the end of the run has shown that no repair ends it. Every failure must have been repaired, and
+ * the repairs must have had their time to settle, because nodes that are still booting can end the harm. That time is not
+ * needed if the pods of `service` wait for each other or for a restart.
+ */
+export function hasOutlastedRepairs(run: OutageRun, facts: TrialFacts, service?: string): boolean {
+  const failures = disturbancesIn(run).filter((failure) => !isOfStep(failure));
+  if (failures.length === 0 || failures.some(({ endedUs }) => endedUs === null)) return false;
+  if (run.isSettled === true || (run.endUs ?? facts.horizonUs) >= settledAtUs(run, facts)) return true;
+  return run.causes.some((cause) => cause.of === service && cause.ongoing && needsChangeOfPods(cause));
+}
+
+function needsChangeOfPods({ kind, facts }: CauseRow): boolean {
+  return kind === "orderedStart" || facts?.needsRestart === true;
+}
+
+/** A study keeps only the metrics of a run, so they get a mark where damaged data is never restored. */
 export function markNoRecovery(run: Omit<OutageRun, "series">, facts: TrialFacts): MetricValue[] {
   const neverRecovers = (subject: string): boolean => {
     const services = Object.entries(run.backends ?? {}).flatMap(([service, workloads]) =>
@@ -292,9 +315,7 @@ function isStuckWithoutHelp(
     cluster === undefined || causes.some((cause) => cause.cluster === cluster);
   return (
     (run.conditions ?? []).some((row) => isWithoutQuorum(row) && row.untilUs === null && isInvolved(row)) ||
-    causes.some(
-      ({ kind, facts }) => kind === "noCentreLeft" || kind === "orderedStart" || facts?.needsRestart,
-    ) ||
+    causes.some((cause) => cause.kind === "noCentreLeft" || needsChangeOfPods(cause)) ||
     causes.some(({ kind, facts }) => hasFixedNodes && kind === "unschedulable" && facts?.cpuShortage) ||
     causes.some(
       (row) => NETWORK_CAUSES.includes(row.kind) && row.untilUs - row.fromUs > graceUs + NOT_READY_OVERDUE_US,

@@ -26,6 +26,8 @@ export interface NamedLoss {
 export interface LastingOutage {
   readonly kind: "service" | "quorum" | "data" | "down";
   readonly of: string;
+  /** Set if it does not work after the repair either. */
+  readonly isBeyondRepair?: true;
 }
 
 /** An outage that the planned nodes have, and today's nodes too. */

@@ -55,6 +55,15 @@ export interface RecoveryTime extends Measured {
   readonly step?: string;
   /** Set if the outage outlasts the run because data is damaged, which no repair undoes. */
   readonly needsRestore?: true;
+  /** Set if the course is `untilRepair`, but the run has shown that the repair does not end the outage. */
+  readonly outlastsRepair?: true;
+}
+
+/** What tells an outage that waits for the repair from one that no repair ends. */
+export type RepairOutlook = Pick<RecoveryTime, "needsRestore" | "outlastsRepair">;
+
+export function isBeyondRepair(outage: RepairOutlook | null | undefined): boolean {
+  return outage?.needsRestore === true || outage?.outlastsRepair === true;
 }
 
 /** etcd or an application under one failure, in its worst run. */

@@ -1,5 +1,6 @@
 /** Puts the result of `--try-fixes` into words, for the terminal and the pages. */
 
+import { untilRepairText } from "../base/metrics/run-values.ts";
 import { counted } from "../base/text-table.ts";
 import { secondsText } from "../base/units/duration-text.ts";
 import { capitalised, listText, nameText } from "../base/words.ts";
@@ -144,7 +145,7 @@ function levelText(measure: Measure, { value, censored, end, wasDown }: Level): 
   if (measure === "objective") return value > 0 ? "missed" : "met";
   if (measure === "manualAction") return value === 0 ? "no" : censored ? "unknown" : "yes";
   if (wasDown) return "down before";
-  if (end === "repair") return "until repair";
+  if (end === "repair") return untilRepairText();
   if (censored) return measure === "rpo" ? "no copy" : `over ${secondsText(value)}`;
   return secondsText(value);
 }

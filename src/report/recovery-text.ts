@@ -14,12 +14,12 @@ import {
   type RecoveryResult,
   type RecoveryRow,
   type RecoveryTable,
-  type RecoveryTime,
   type ServiceYear,
   type StoreOutcome,
   type YearlyDowntime,
 } from "../outages/types.ts";
 import type { Health } from "./data/report.ts";
+import { lastingText } from "./lasting-text.ts";
 
 /** The scenario does not measure the value. */
 export const NOT_MEASURED = "–";
@@ -92,16 +92,6 @@ export function failingCell(row: RecoveryRow): string {
   if (failing === null) return NOT_MEASURED;
   const rounded = Math.round(100 * failing) / 100;
   return percentText(rounded === 0 || rounded === 1 ? failing : rounded);
-}
-
-/** Stands in for the length of an outage that does not end by itself. No repair undoes damaged data. */
-export function lastingText(outage: Pick<RecoveryTime, "needsRestore"> | null | undefined): string {
-  return outage?.needsRestore ? "no recovery" : "until repair";
-}
-
-/** Whether {@link rtoCell} says "until repair", which a note then explains. */
-export function awaitsRepair(row: Pick<RecoveryRow, "rto"> | null | undefined): boolean {
-  return row?.rto?.course === "untilRepair" && !row.rto.needsRestore;
 }
 
 export function rtoCell({ rto, wasDown, didNotOccur }: RecoveryRow): string {

@@ -2,14 +2,21 @@
 
 import type { Reason } from "../assessment/judgement/reasons.ts";
 import type { FailureClass } from "../base/failures/failure-selectors.ts";
+import { untilRepairText } from "../base/metrics/run-values.ts";
 import { counted } from "../base/text-table.ts";
 import { type TopologyTerms, termFor } from "../base/topology-terms.ts";
 import { secondsText } from "../base/units/duration-text.ts";
 import { listText, nameText } from "../base/words.ts";
 import { hasLostData } from "../outages/data-losses.ts";
 import { moreLossFirst, slowerRowFirst } from "../outages/failure-effects.ts";
-import type { CalleeOutage, FailureOutcome, RecoveryTable } from "../outages/types.ts";
+import {
+  type CalleeOutage,
+  type FailureOutcome,
+  isBeyondRepair,
+  type RecoveryTable,
+} from "../outages/types.ts";
 import { classNoun, failureCount } from "./failure-groups.ts";
+import { repairClause } from "./lasting-text.ts";
 import { rpoCell, rtoCell } from "./recovery-text.ts";
 import { whenText } from "./summary/objective-text.ts";
 
@@ -75,14 +82,13 @@ function failuresSentence(failures: readonly FailureOutcome[], terms: TopologyTe
   return `Not covered by an objective: ${parts.join(", ")}.`;
 }
 
-/** The second sentence of a verdict, for one of `Judgement.uncovered`. No repair ends the outage after a damage. */
+/** The second sentence of a verdict, for one of `Judgement.uncovered`. */
 export function uncoveredSentence(reason: Reason): string {
   const { of, failure, candidate } = reason;
-  const isDamage = reason.kind === "lastingOutage" && reason.needsRestore;
   const harm =
     reason.kind === "dataLoss"
       ? `loses ${reason.isTotal ? "all its " : ""}data`
-      : `does not recover${isDamage ? "" : " until the repair"}`;
+      : `does not recover${repairClause(reason.kind === "lastingOutage" ? reason : {})}`;
   return `No objective covers "${failure}", under which ${nameText(of)} ${harm}${candidate ? ` (with ${candidate})` : ""}.`;
 }
 
@@ -107,7 +113,7 @@ function worstHarm(failures: readonly FailureOutcome[]): { rank: number; harm: s
     return { rank: isLasting ? 0 : 2, harm: `all data of ${nameText(lost.store)} lost` };
   const loss = lost && `RPO ${rpoCell(lost)}`;
   const outage = isLasting
-    ? `outage ${failures.every(({ rto }) => rto?.needsRestore) ? "without recovery" : "until repair"}`
+    ? `outage ${failures.some(({ rto }) => isBeyondRepair(rto)) ? "without recovery" : untilRepairText()}`
     : slowest?.rto?.value
       ? `RTO ${rtoCell(slowest)}`
       : undefined;

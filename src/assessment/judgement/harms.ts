@@ -26,12 +26,18 @@ import { loadedClustersIn, lostClustersIn, staysLeaderless } from "../../outages
 import { type OutageRun, recoveryTimeOf, settledAtUs } from "../../outages/recovery-time.ts";
 import type { LastingOutage } from "../../outages/survivals.ts";
 import type { RequiredRecovery, TrialFacts } from "../../outages/trial-facts.ts";
-import type { MeasuredFailure, MeasuredRow, RecoveryTime, StoreOutcome } from "../../outages/types.ts";
+import {
+  isBeyondRepair,
+  type MeasuredFailure,
+  type MeasuredRow,
+  type RecoveryTime,
+  type StoreOutcome,
+} from "../../outages/types.ts";
 import { failuresOf } from "../../simplifications/shared/run-queries.ts";
 import { followsLateRandomFailure } from "./untested-failures.ts";
 
-/** The kinds of harm, with the fields that each adds. Those of a {@link LastingOutage} add none. */
-interface HarmDetails extends Record<LastingOutage["kind"], unknown> {
+/** The kinds of harm, with the fields that each adds. */
+interface HarmDetails extends Record<LastingOutage["kind"], Pick<LastingOutage, "isBeyondRepair">> {
   pending: {
     readonly pods: number;
     /** The pods as `namespace/name`. A run records them only if some pods may stay Pending. */
@@ -180,12 +186,13 @@ function withEndedOutagesOnly(run: OutageRun, service?: string): OutageRun {
 
 function unlessRecovered(
   outage: LastingOutage,
-  { replication, course }: RecoveryTime,
+  time: RecoveryTime,
   runs: readonly OutageRun[],
   facts: TrialFacts,
 ): JudgedHarm[] {
+  const { replication, course } = time;
   if (course === "recovers") return [];
-  const harm = { ...outage, replication };
+  const harm = { ...outage, replication, ...(isBeyondRepair(time) && { isBeyondRepair: true as const }) };
   const shortRun = course === "unknown" && runs.find((run) => run.replication === replication);
   return [shortRun ? asOpen(harm, shortRun, facts) : harm];
 }

@@ -214,6 +214,8 @@ interface ReasonDetails {
     readonly about: "requests" | "quorum";
     /** Set if the data is damaged, which no repair undoes. */
     readonly needsRestore?: true;
+    /** Set if the outage went on after the repair. */
+    readonly outlastsRepair?: true;
   };
   missedForPart: {
     /** The name of the failure. `failure` joins the names of all that share its runs. */

@@ -109,7 +109,7 @@ function judgeFailures(
         ...verdicts.filter(({ objective }) => objective.under),
       ],
       isCovered: isCovered(inRuns, requirements),
-      sharedReasons: [...quorumReasons(runs), ...lateReasons],
+      sharedReasons: [...quorumReasons(runs, sources), ...lateReasons],
       search: searchOf(sources, policy, failure),
       yearlyService,
     });

@@ -17,6 +17,7 @@ import { hasLostData } from "../../outages/data-losses.ts";
 import {
   canStillMiss,
   endsWithoutQuorum,
+  hasOutlastedRepairs,
   type OutageRun,
   wasDownBefore,
 } from "../../outages/recovery-time.ts";
@@ -44,7 +45,7 @@ export function reasonsInRuns(
     ...ofRecovery.map((reason) =>
       reason.kind === "wasDown" ? withOverridingMisses(reason, runsWithSteps, facts) : reason,
     ),
-    ...quorumReasons(runs),
+    ...quorumReasons(runs, facts),
     ...reliancesIn(runs, measured, facts).map(
       (reliance): Reason => ({ kind: "simplification", ...reliance }),
     ),
@@ -72,12 +73,16 @@ export function rowReasons(row: MeasuredRow): Reason[] {
       about: "requests",
       of,
       ...(rto.needsRestore && { needsRestore: true }),
+      ...(rto.outlastsRepair && { outlastsRepair: true }),
     });
   return reasons;
 }
 
-export function quorumReasons(runs: readonly OutageRun[]): Reason[] {
-  return runs.some(endsWithoutQuorum) ? [{ kind: "lastingOutage", about: "quorum", of: "etcd" }] : [];
+export function quorumReasons(runs: readonly OutageRun[], facts: TrialFacts): Reason[] {
+  const withoutQuorum = runs.filter(endsWithoutQuorum);
+  if (withoutQuorum.length === 0) return [];
+  const outlastsRepair = withoutQuorum.some((run) => hasOutlastedRepairs(run, facts));
+  return [{ kind: "lastingOutage", about: "quorum", of: "etcd", ...(outlastsRepair && { outlastsRepair }) }];
 }
 
 /** A planned switchover or a restore can lose writes without any failure. */
@@ -164,7 +169,12 @@ function unrecoveredQuorum({ of, lostFor }: QuorumOutcome): Reason[] {
   return [
     lostFor.course === "unknown"
       ? { kind: "openOutage", of }
-      : { kind: "lastingOutage", about: "quorum", of },
+      : {
+          kind: "lastingOutage",
+          about: "quorum",
+          of,
+          ...(lostFor.outlastsRepair && { outlastsRepair: true }),
+        },
   ];
 }
 

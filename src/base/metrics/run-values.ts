@@ -45,7 +45,7 @@ export function infiniteIn(runs: readonly Pick<RunValue, "infinite">[]): number 
   return runs.filter(({ infinite }) => infinite).length;
 }
 
-/** Stands in the place of a mean. */
-export function untilRepairText(waits: number, runs: number): string {
-  return runs > 1 ? `until repair (${waits} of ${runs} runs)` : "until repair";
+/** Stands in the place of a length, or of the mean of several runs. */
+export function untilRepairText(waits = 1, runs = 1): string {
+  return `until repair${runs > 1 ? ` (${waits} of ${runs} runs)` : ""}`;
 }

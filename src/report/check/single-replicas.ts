@@ -1,10 +1,12 @@
 /** The table that the workloads with one replica share, so that they do not displace the other findings. */
+
 import { outlastsRepair } from "../../base/check/recovery.ts";
 import { type Finding, TRIAL_NOUNS } from "../../base/check/result.ts";
 import type { ReviewedFinding } from "../../base/check/review.ts";
 import type { TextTable } from "../../base/text-table.ts";
 import { secondsText } from "../../base/units/duration-text.ts";
 import { capitalised, listText, nameText } from "../../base/words.ts";
+import { lastingText } from "../lasting-text.ts";
 import { environmentsText } from "./production.ts";
 import { isChanged } from "./words.ts";
 
@@ -48,5 +50,5 @@ export function tableOf(findings: readonly ReviewedFinding[], ...more: Column[])
 
 export function outageLengthText(finding: Finding): string {
   if (!finding.figures.untilRepair) return secondsText(finding.figures.downSeconds);
-  return outlastsRepair(finding.trial, finding) ? "no recovery" : "until repair";
+  return lastingText(outlastsRepair(finding.trial, finding) ? { outlastsRepair: true } : {});
 }

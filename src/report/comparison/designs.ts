@@ -2,6 +2,7 @@
 
 import { isRefuted } from "../../assessment/plan/refutation.ts";
 import { amountText } from "../../base/metrics/metric-text.ts";
+import { untilRepairText } from "../../base/metrics/run-values.ts";
 import { sumOf } from "../../base/units/lists.ts";
 import { capitalised } from "../../base/words.ts";
 import type { DesignPlan } from "../../capacity/designs/plan-designs.ts";
@@ -159,7 +160,7 @@ function tableOf(plan: DesignPlan): ComparisonTable {
 function timeText(rated: RatedDesign, failures: FailureColumn, plan: DesignPlan): string | undefined {
   const seconds = recoveryIn(rated, failures, plan);
   if (seconds === undefined) return undefined;
-  if (seconds === Infinity) return "until repair";
+  if (seconds === Infinity) return untilRepairText();
   const isPartial = rated.untried.some((failure) => failures.has({ failure }));
   return `${isPartial ? "at least " : ""}${amountText(seconds, "s")}`;
 }

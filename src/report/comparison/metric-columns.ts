@@ -118,7 +118,7 @@ function meanText(
 function worstText({ worst }: RankedRow, { metric, unit }: Ranking): string {
   if (worst === null) return NONE;
   if (worst.infinite) return infiniteText(metric);
-  if (worst.untilRepair) return "until repair";
+  if (worst.untilRepair) return untilRepairText();
   return worst.censored ? runValueText(worst, unit) : closeAmountText(worst.value, unit);
 }
 

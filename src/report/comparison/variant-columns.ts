@@ -3,7 +3,7 @@
 import { countsNodesInUse, NODES_IN_USE } from "../../assessment/choice/policies/screen-metrics.ts";
 import { present } from "../../base/assert.ts";
 import type { MetricRef } from "../../base/metrics/ranking.ts";
-import { infiniteText } from "../../base/metrics/run-values.ts";
+import { infiniteText, untilRepairText } from "../../base/metrics/run-values.ts";
 import { cutDifference } from "../../base/metrics/value-bounds.ts";
 import { counted } from "../../base/text-table.ts";
 import { listText } from "../../base/words.ts";
@@ -276,5 +276,5 @@ function rtoText(name: string, worstRtos: StudyDetails["worstRtos"] = []): strin
   const time = rto.noRecovery
     ? infiniteText("rto")
     : runValueText({ value: rto.value, censored: rto.censored === true }, "s");
-  return `${rto.untilRepair ? "until repair" : time}${isLessSafe ? " (less safe)" : ""}`;
+  return `${rto.untilRepair ? untilRepairText() : time}${isLessSafe ? " (less safe)" : ""}`;
 }

@@ -2,6 +2,7 @@
 
 import { preciseValueText, timeUnitUs } from "../../base/metrics/metric-text.ts";
 import type { RankedDifference } from "../../base/metrics/ranking.ts";
+import { untilRepairText } from "../../base/metrics/run-values.ts";
 import { cutDifference } from "../../base/metrics/value-bounds.ts";
 import { decimalExponent } from "../../base/units/decimal.ts";
 import { countText } from "../../base/words.ts";
@@ -30,7 +31,7 @@ export function meanText(estimate: Estimate, quantity: Quantity): string {
 function worstText({ runs: [worst], censored, infinite }: Estimate, quantity: Quantity): string {
   if (infinite) return infinite.text;
   if (worst === undefined) return censored > 0 ? "not reached" : NO_VALUE;
-  if (worst.untilRepair) return "until repair";
+  if (worst.untilRepair) return untilRepairText();
   return `${worst.censored ? "> " : ""}${quantityText(worst.value, quantity)}`;
 }
 

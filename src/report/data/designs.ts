@@ -2,6 +2,7 @@
 
 import type { LayoutSketch } from "../../assessment/choice/layouts/layout-sketch.ts";
 import { amountText } from "../../base/metrics/metric-text.ts";
+import { untilRepairText } from "../../base/metrics/run-values.ts";
 import { VERSION } from "../../base/version.ts";
 import { listText, nameText } from "../../base/words.ts";
 import type { DesignPlan } from "../../capacity/designs/plan-designs.ts";
@@ -93,7 +94,7 @@ function numbersOf(best: RatedDesign, plan: DesignPlan): LargeNumber[] {
   const [today] = plan.designs;
   const recoveries = failureColumns(plan).flatMap((column) => {
     const seconds = recoveryIn(best, column, plan);
-    const value = seconds === Infinity ? "until repair" : amountText(seconds ?? 0, "s");
+    const value = seconds === Infinity ? untilRepairText() : amountText(seconds ?? 0, "s");
     return seconds === undefined ? [] : { label: "Recovery time", value, notes: [column.title] };
   });
   const change =

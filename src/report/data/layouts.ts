@@ -24,13 +24,15 @@ import { amountText } from "../../base/metrics/metric-text.ts";
 import { fractionText } from "../../base/metrics/remaining-capacity.ts";
 import { countText, listText, nameText } from "../../base/words.ts";
 import type { VariantVerdict } from "../../experiments/execution/kind.ts";
+import { isBeyondRepair } from "../../outages/types.ts";
 import { layoutsComparison } from "../comparison/layouts.ts";
 import { comparisonTexts, pageVerdictOf } from "../comparison/notes.ts";
 import type { ComparisonView } from "../comparison/types.ts";
 import type { LayoutsDetails } from "../experiment-details.ts";
+import { lastingText } from "../lasting-text.ts";
 import { failuresByInterest } from "../layout-failures.ts";
 import { hasStandIn, lossTexts, priceText, quorumText, storeName, timeParts, timeText } from "../layouts.ts";
-import { lastingText, rpoCell, yearlyCell } from "../recovery-text.ts";
+import { rpoCell, yearlyCell } from "../recovery-text.ts";
 import { proseOf } from "../summary/prose.ts";
 import { summaryOf } from "../summary/summary.ts";
 import { NO_VALUE } from "./chart-text.ts";
@@ -199,8 +201,8 @@ function slowestNumber({ name, outcomes }: RatedLayout, hasObjectives: boolean):
   const [lasting, unknown] = [having("untilRepair"), having("unknown")];
   if (lasting.length + unknown.length === 0)
     return slowest ? [{ label, value: timeText(slowest), notes: [name, slowest.failure] }] : [];
-  const damage = lasting.find(({ rto }) => rto?.needsRestore);
-  const [value, open] = lasting.length > 0 ? [lastingText(damage?.rto), lasting] : ["unknown", unknown];
+  const beyondRepair = lasting.find(({ rto }) => isBeyondRepair(rto));
+  const [value, open] = lasting.length > 0 ? [lastingText(beyondRepair?.rto), lasting] : ["unknown", unknown];
   const others = slowest ? [`${timeText(slowest)} where it recovers`] : [];
   const failures = listText(
     open.map(({ failure }) => failure),

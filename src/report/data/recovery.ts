@@ -6,9 +6,9 @@ import { nameText, rangeText } from "../../base/words.ts";
 import { hasLostData } from "../../outages/data-losses.ts";
 import type { FailureOutcome, RecoveryRow, RecoveryTable } from "../../outages/types.ts";
 import { failureCount, failureGroups, worstStores } from "../failure-groups.ts";
+import { awaitsRepair } from "../lasting-text.ts";
 import {
   availabilityText,
-  awaitsRepair,
   failingCell,
   hasNoValues,
   hiddenText,
@@ -222,6 +222,7 @@ function notesOf(rows: readonly RecoveryRow[]): string[] {
       rows.some(({ rto }) => rto?.course === "untilRepair" && rto.needsRestore),
       "No recovery: the damaged data is not restored.",
     ],
+    [rows.some(({ rto }) => rto?.outlastsRepair), "No recovery: the outage goes on after the repair."],
     [rows.some(isMetSoFar), `${UNSEARCHED_NOTE}.`],
     [rows.some(({ wasDown }) => wasDown), "Was down: the Service was already down before the failure."],
     [rows.every(({ store }) => store === null), "There is no RPO, because the scenario describes no data."],

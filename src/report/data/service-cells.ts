@@ -10,7 +10,7 @@ import { selects } from "../../base/failures/failure-selectors.ts";
 import { amountText, shortBoundText, valueNearBoundText } from "../../base/metrics/metric-text.ts";
 import { boundsAny } from "../../base/objective-subjects.ts";
 import { failureOfRun } from "../../experiments/statistics/failure-runs.ts";
-import type { FailureOutcome } from "../../outages/types.ts";
+import { type FailureOutcome, isBeyondRepair } from "../../outages/types.ts";
 import type { Objective } from "../../scenario/objectives.ts";
 import { doubtClause } from "../doubt-text.ts";
 import { rtoCell, storeCell } from "../recovery-text.ts";
@@ -46,6 +46,8 @@ interface Value {
   readonly replication: number | null;
   /** Set for a Service that is only called. */
   readonly downtime?: CalleeDowntime;
+  /** Set for an outage that no repair ends, which is worse than one that waits for the repair. */
+  readonly isBeyondRepair?: boolean;
 }
 
 /** Returns undefined if the runs of the failure say nothing about the subject. */
@@ -103,7 +105,8 @@ export function worseValueFirst(a: JudgedValue, b: JudgedValue): number {
   const rankOf = ({ state }: JudgedValue): number => CELL_STATES.indexOf(state);
   const [first, second] = [a.seconds ?? -1, b.seconds ?? -1];
   const longerFirst = Number(second > first) - Number(second < first);
-  return urgencyOf(a.state) - urgencyOf(b.state) || longerFirst || rankOf(a) - rankOf(b);
+  const endlessFirst = Number(b.isBeyondRepair === true) - Number(a.isBeyondRepair === true);
+  return urgencyOf(a.state) - urgencyOf(b.state) || longerFirst || endlessFirst || rankOf(a) - rankOf(b);
 }
 
 function measuredValue(
@@ -117,7 +120,8 @@ function measuredValue(
     const row = outcome.rows.find((one) => one.of === of);
     if (row === undefined || (row.rto === null && !row.wasDown && !row.didNotOccur)) return undefined;
     const seconds = row.rto?.course === "untilRepair" ? Infinity : (row.rto?.value ?? null);
-    return { text: rtoCell(row), seconds, replication: row.rto?.replication ?? null };
+    const replication = row.rto?.replication ?? null;
+    return { text: rtoCell(row), seconds, replication, isBeyondRepair: isBeyondRepair(row.rto) };
   }
   const store = outcome.stores.find((one) => one.store === of);
   if (store === undefined) return undefined;

@@ -22,7 +22,7 @@ import { currencyPrefix } from "../../kube/machines/currencies.ts";
 import type { PendingPod } from "../../placement/pools/pending-pods.ts";
 import { hasOneCluster } from "../../scenario/designs/arrangement.ts";
 import { isOnLatency, type Objective } from "../../scenario/objectives.ts";
-import { outagesText } from "../phrases/harms.ts";
+import { outageText } from "../phrases/harms.ts";
 import { riskClause } from "../risk-text.ts";
 
 type Context = Pick<DesignPlan, "basis" | "goal">;
@@ -173,7 +173,7 @@ function causeText(miss: DesignMiss, plan: Context): string {
       return `no run measures ${objective ? objectiveText(objective, plan) : "an objective"}`;
     }
     case "outage":
-      return miss.outage.of === "etcd" ? "etcd has no quorum until the repair" : outagesText([miss.outage]);
+      return outageText(miss.outage);
     case "noNodes":
       return "no node is left";
     case "pending": {

@@ -8,6 +8,7 @@ import { counted } from "../../base/text-table.ts";
 import { secondsText } from "../../base/units/duration-text.ts";
 import { listText, nameText } from "../../base/words.ts";
 import type { LastingOutage } from "../../outages/survivals.ts";
+import { repairClause } from "../lasting-text.ts";
 
 /** Says how a harm misses the requirements. */
 export function harmText(harm: JudgedHarm): string {
@@ -35,16 +36,23 @@ export function harmText(harm: JudgedHarm): string {
       return `${nameText(of)} is down, and no failure is to blame`;
     default:
       if (harm.isOpen) return `${nameText(of)} had not recovered when the run ended`;
-      return of === "etcd" && harm.kind === "quorum"
-        ? "etcd has no quorum until the repair"
-        : outagesText([harm]);
+      return outageText(harm);
   }
 }
 
-const OUTAGE_CLAUSES: Readonly<Record<LastingOutage["kind"], (names: string) => string>> = {
+export function outageText(outage: LastingOutage): string {
+  const isOfEtcd = outage.of === "etcd" && outage.kind === "quorum";
+  return isOfEtcd ? `etcd has no quorum${endText(outage)}` : outagesText([outage]);
+}
+
+function endText({ isBeyondRepair }: LastingOutage): string {
+  return repairClause(isBeyondRepair ? { outlastsRepair: true } : {});
+}
+
+const OUTAGE_CLAUSES: Readonly<Record<LastingOutage["kind"], (names: string, end: string) => string>> = {
   data: (names) => `no copy of ${names} is left`,
-  quorum: (names) => `there is no quorum or primary of ${names} until the repair`,
-  service: (names) => `requests to ${names} fail until the repair`,
+  quorum: (names, end) => `there is no quorum or primary of ${names}${end}`,
+  service: (names, end) => `requests to ${names} fail${end}`,
   down: (names) => `requests to ${names} are already failing`,
 };
 
@@ -54,12 +62,11 @@ const OUTAGE_CLAUSES: Readonly<Record<LastingOutage["kind"], (names: string) => 
  */
 export function outagesText(outages: readonly LastingOutage[]): string {
   const firstOfEach = outages.filter((outage) => outages.find(({ of }) => of === outage.of) === outage);
-  const clauses = Array.from(
-    Map.groupBy(firstOfEach, ({ kind }) => kind),
-    ([kind, ofKind]) => {
-      const names = ofKind.map(({ of }) => qualifiedName(of));
-      return OUTAGE_CLAUSES[kind](listText(names));
-    },
+  const clauses = [...Map.groupBy(firstOfEach, ({ kind }) => kind)].flatMap(([kind, ofKind]) =>
+    Array.from(Map.groupBy(ofKind, endText), ([end, alike]) => {
+      const names = alike.map(({ of }) => qualifiedName(of));
+      return OUTAGE_CLAUSES[kind](listText(names), end);
+    }),
   );
   return clauses.join(", and ");
 }

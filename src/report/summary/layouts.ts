@@ -25,7 +25,7 @@ import type { RatedLayout } from "../../assessment/choice/layouts/rated-layout.t
 import { reliesOn } from "../../assessment/judgement/judge.ts";
 import { fractionText } from "../../base/metrics/remaining-capacity.ts";
 import { listText } from "../../base/words.ts";
-import type { FailureOutcome } from "../../outages/types.ts";
+import { type FailureOutcome, isBeyondRepair } from "../../outages/types.ts";
 import { AVOIDED_MAX, decidingCell } from "../layout-failures.ts";
 import {
   applicationLatencies,
@@ -193,10 +193,9 @@ function avoidSentences({ chosen: [best], steps }: LayoutRanking): string[] {
   return sentences.slice(0, AVOIDED_MAX);
 }
 
-/** No repair ends the outage after damaged data. */
 function clauseOf(shortfall: LayoutShortfall, cells: RatedLayout["cells"]): string {
-  const isDamage = shortfall === "untilRepair" && cells.some((cell) => outcomeOf(cell)?.rto?.needsRestore);
-  return isDamage ? "requests do not recover" : CLAUSES[shortfall];
+  const isEndless = shortfall === "untilRepair" && cells.some((cell) => isBeyondRepair(outcomeOf(cell)?.rto));
+  return isEndless ? "requests do not recover" : CLAUSES[shortfall];
 }
 
 const SHORTFALLS_MAX = 3;

@@ -10,12 +10,13 @@ import type { TopologyTerms } from "../../base/topology-terms.ts";
 import { sumOf } from "../../base/units/lists.ts";
 import { listText, nameText } from "../../base/words.ts";
 import { DATA_METRICS, ownRunCounts } from "../../experiments/runner/objectives.ts";
-import { lastingText } from "../recovery-text.ts";
+import type { RepairOutlook } from "../../outages/types.ts";
+import { lastingText, repairClause } from "../lasting-text.ts";
 import { STATE_PHRASES } from "../state-text.ts";
 import { underText } from "./prose.ts";
 import { closeAmountText, metricPhrase, metricTitle } from "./spread.ts";
 
-export interface ObjectiveVerdicts {
+export interface ObjectiveVerdicts extends RepairOutlook {
   /** One for each subject, policy and failure. */
   readonly group: readonly ObjectiveMeasurement[];
   readonly missed: readonly ObjectiveMeasurement[];
@@ -24,10 +25,8 @@ export interface ObjectiveVerdicts {
   readonly hasPolicies: boolean;
   /** The number of failures that take turns. */
   readonly failureCount: number;
-  /** Whether the Services that miss the worst verdict are known to stay down until the repair. */
+  /** Whether the Services that miss the worst verdict are known not to recover by themselves. */
   readonly needsRepair: boolean;
-  /** Set if they are down because data is damaged. */
-  readonly needsRestore?: true;
   /** The stores whose data is damaged in the runs of the worst verdict. */
   readonly damaged: readonly string[];
   /** Whether the scenario has no other failure. */
@@ -106,7 +105,7 @@ export function objectiveSentence(verdicts: ObjectiveVerdicts): string {
   if (objective.metric === "rpo" && objective.atMost === 0 && !verdicts.hasPolicies)
     return `${nameText(worst.of)} loses ${closeAmountText(worst.worst?.value ?? 0, unit)} of writes${damage}${whereText(verdicts)}; the RPO objective allows no loss.`;
   if (objective.metric === "rto" && verdicts.needsRepair)
-    return `${nameText(worst.of)} does not recover${damage}${whereText(verdicts, " under any failure") || (verdicts.hadRunbook || verdicts.damaged.length > 0 ? "" : " until the repair")}${verdicts.hadRunbook ? ", not even with the runbook" : ""}; the RTO objective is ${limit}.`;
+    return `${nameText(worst.of)} does not recover${damage}${unrecoveredText(verdicts)}; the RTO objective is ${limit}.`;
   const others = verdicts.hasPolicies ? othersText(verdicts, false) : "";
   return `${measured}; the objective is ${boundText(bound, unit)}.${others && ` It is also missed ${others}.`}`;
 }
@@ -141,6 +140,14 @@ function untestedText({
     return `not decided, because ${listText(sharedWith, 2)} may have broken it in the same run; give the failures separateRuns`;
   if (!met) return "no run produced this metric";
   return `not tested, because no ${excludesAdded ? "listed " : ""}failure affected it`;
+}
+
+/** Continues "does not recover". */
+function unrecoveredText(verdicts: ObjectiveVerdicts): string {
+  const where = whereText(verdicts, " under any failure");
+  if (verdicts.hadRunbook)
+    return `${where}, not even with the runbook${verdicts.outlastsRepair ? " and the repair" : ""}`;
+  return verdicts.damaged.length > 0 ? where : repairClause(verdicts, where);
 }
 
 function endlessText(verdicts: ObjectiveVerdicts): string | undefined {

@@ -144,6 +144,7 @@ function resultOf(
     terms,
     needsRepair,
     ...(deciding.some(({ needsRestore }) => needsRestore) && { needsRestore: true as const }),
+    ...(deciding.some(({ outlastsRepair }) => outlastsRepair) && { outlastsRepair: true as const }),
     damaged: outcomeOf(worst)?.stores.flatMap(({ store, damage }) => (damage ? store : [])) ?? [],
     excludesAdded: under === undefined && recovery.some(({ addedFailures }) => addedFailures),
     isOnlyFailure: input.trialFacts.failures?.length === 1,

@@ -5,6 +5,7 @@ import { METRICS } from "../../base/metrics/metric-table.ts";
 import { amountText } from "../../base/metrics/metric-text.ts";
 import { isSkew } from "../../base/metrics/packing-metrics.ts";
 import type { RankedRow, Ranking, Tie } from "../../base/metrics/ranking.ts";
+import { untilRepairText } from "../../base/metrics/run-values.ts";
 import { sumOf } from "../../base/units/lists.ts";
 import { boundsText, capitalised, listText, nameText } from "../../base/words.ts";
 import { COUNT_UNITS, closeAmountText, lowerCased, metricPhrase, metricTitle } from "./spread.ts";
@@ -251,7 +252,7 @@ export function unfinishedText(ranking: Ranking): string {
 }
 
 export function waitedText({ untilRepair, runs }: RankedRow): string {
-  return `until repair${runs > 1 ? ` in ${untilRepair} of ${runs} runs` : ""}`;
+  return `${untilRepairText()}${runs > 1 ? ` in ${untilRepair} of ${runs} runs` : ""}`;
 }
 
 function infiniteClause({ rows, metric }: Ranking): string {

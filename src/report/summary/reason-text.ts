@@ -10,6 +10,7 @@ import { amountText } from "../../base/metrics/metric-text.ts";
 import { secondsText } from "../../base/units/duration-text.ts";
 import { capitalised, nameText, subjectText } from "../../base/words.ts";
 import { doubtClause } from "../doubt-text.ts";
+import { repairClause } from "../lasting-text.ts";
 import { harmText } from "../phrases/harms.ts";
 import { METRIC_NAMES } from "../recovery-text.ts";
 import { riskClause } from "../risk-text.ts";
@@ -125,9 +126,9 @@ function clauseOf(reason: Reason): string | Sentence {
     case "lastingOutage":
       if (reason.needsRestore) return nameFirst(`${name} does not recover${when || " from damaged data"}`);
       if (reason.about === "requests")
-        return nameFirst(`${name} does not recover${when || " until the repair"}`);
+        return nameFirst(`${name} does not recover${repairClause(reason, when)}`);
       return nameFirst(
-        `${name} ${reason.of === "etcd" ? "has no quorum" : "accepts no writes"} until the repair${when}`,
+        `${name} ${reason.of === "etcd" ? "has no quorum" : "accepts no writes"}${reason.outlastsRepair ? repairClause(reason, when) : repairClause(reason) + when}`,
       );
     case "missedForPart":
       return nameFirst(partMissClause(reason));

@@ -21,6 +21,7 @@ import {
 } from "../../../src/outages/recovery-time.ts";
 import type { TrialFacts } from "../../../src/outages/trial-facts.ts";
 import { yearlyAvailability } from "../../../src/outages/yearly.ts";
+import { lastingText } from "../../../src/report/lasting-text.ts";
 import {
   causeRow,
   conditionRow,
@@ -665,5 +666,43 @@ describe("the yearly availability", () => {
     ["whose outages would outlast the year", cost("zone", 1, YEAR_SECONDS)],
   ])("is 0 for a Service %s", (_, run) => {
     expect(yearlyAvailability([run])?.services[0]).toMatchObject({ of: SERVICE, availability: 0 });
+  });
+});
+
+describe("an outage that lasts until the end of the run", () => {
+  const stuck = { causes: [causeRow("orderedStart", 100, 1000, { ongoing: true })] };
+  const withoutQuorum = { conditions: [noLeader(100, null)] };
+  const unrepaired = failureRow({ workload: DB });
+
+  it.each<[string, string, number, OutageRun]>([
+    ["no recovery", "the repair has settled", 800, runOf({ ...LASTING, ...repairedAt(200) }, withoutQuorum)],
+    [
+      "no recovery",
+      "pods wait for each other after the repair",
+      900,
+      runOf({ ...LASTING, ...repairedAt(200) }, stuck),
+    ],
+    [
+      "until repair",
+      "the repair has not settled",
+      801,
+      runOf({ ...LASTING, ...repairedAt(200) }, withoutQuorum),
+    ],
+    ["until repair", "the failure is never repaired", 800, runOf(LASTING, withoutQuorum)],
+    [
+      "until repair",
+      "another failure is never repaired",
+      800,
+      runOf({}, { ...withoutQuorum, failures: [failureRow({ ...LASTING, ...repairedAt(200) }), unrepaired] }),
+    ],
+  ])("reads '%s' if %s", (text, _, settling, run) => {
+    const rto = recoveryTimeOf(run, SERVICE, factsOf(settling));
+    expect([rto.course, lastingText(rto)]).toEqual(["untilRepair", text]);
+  });
+
+  it("is marked for the quorum of etcd too", () => {
+    const lostFor = (row: Partial<FailureRow>) =>
+      quorumOutcomes([runOf(row, withoutQuorum)], factsOf(800))[0]?.lostFor.outlastsRepair;
+    expect([lostFor(repairedAt(200)), lostFor({})]).toEqual([true, undefined]);
   });
 });

@@ -8,8 +8,8 @@ import type { FailureOutcome, RecoveryTable, RecoveryTime } from "../../../outag
 import type { RankedCause } from "../../causes.ts";
 import type { Health, LargeNumber } from "../../data/report.ts";
 import type { StageGroup } from "../../data/timeline-types.ts";
+import { lastingText } from "../../lasting-text.ts";
 import type { Selection } from "../../playback/selection.ts";
-import { lastingText } from "../../recovery-text.ts";
 import type { ExplainedState } from "../../states.ts";
 import { type PolicyResults, runValueText } from "../spread.ts";
 import type { KeyNumber, ServiceRow, Spread } from "../types.ts";
@@ -121,7 +121,7 @@ export function worstNumber(
   };
 }
 
-export type Outage = Pick<RecoveryTime, "course" | "needsRestore">;
+export type Outage = Pick<RecoveryTime, "course" | "needsRestore" | "outlastsRepair">;
 
 /** Like {@link worstNumber}, for the length of a harm. The length of the run or of the repair is no result. */
 export function durationNumber(label: string, spread: Spread, outage: Outage | null | undefined): FactNumber {
