@@ -13,6 +13,7 @@ import { groupOf, isCustomGroup } from "./api-groups.ts";
 import type { Field } from "./field.ts";
 import type { KnownProducts } from "./products.ts";
 import { reducedManifest } from "./reduce/reduce.ts";
+import { type SourceReference, sourceReferencesOf } from "./source-references.ts";
 
 type SourceKind = "ConfigMap" | "Secret";
 /** The prefixes of the fields that refer to a source, such as `secretKeyRef`. */
@@ -143,6 +144,26 @@ export class PodConfiguration {
     return owners.flatMap(
       ([kind = "", name]) => this.#resources.get(kind)?.get(`${namespace}/${name}`) ?? [],
     )[0];
+  }
+
+  hasSource(kind: SourceKind, namespace: string, name: string): boolean {
+    return this.#sources.has(`${kind}/${namespace}/${name}`);
+  }
+
+  /** Returns the ConfigMaps and Secrets that each container reads. The init containers come last. */
+  sourceReferencesOf(
+    object: KubernetesObject,
+  ): { image: string; isInit: boolean; references: SourceReference[] }[] {
+    const manifest = this.#podManifest(object);
+    if (manifest === undefined) return [];
+    const spec = podSpecIn(manifest);
+    return ["containers", "initContainers"].flatMap((list) =>
+      itemsOf(spec.at(list)).map((container) => ({
+        image: textAt(container, "image"),
+        isInit: list === "initContainers" && textAt(container, "restartPolicy") !== "Always",
+        references: sourceReferencesOf(container, spec),
+      })),
+    );
   }
 
   entriesOfSecret(namespace: string, name: string): Setting[] {
@@ -347,18 +368,13 @@ export class PodConfiguration {
   /** Returns the ConfigMaps and Secrets that the containers import with `envFrom`, but that have not been read. */
   missingSourcesOf(object: KubernetesObject): string[] {
     const { namespace } = object.metadata;
-    const manifest = this.#podManifest(object);
-    const containers = manifest === undefined ? [] : itemsOf(podSpecIn(manifest).at("containers"));
-    return containers
-      .flatMap((container) => itemsOf(container.at("envFrom")))
-      .flatMap((source) =>
-        (["ConfigMap", "Secret"] as const).flatMap((kind) => {
-          const reference = source.at(`${KEYS[kind]}Ref`);
-          const name = `${namespace}/${textAt(reference, "name")}`;
-          const isRequired = reference.present && reference.at("optional").value !== true;
-          return isRequired && !this.#sources.has(`${kind}/${name}`) ? [`${kind} ${name}`] : [];
-        }),
-      );
+    return this.sourceReferencesOf(object)
+      .flatMap(({ isInit, references }) => (isInit ? [] : references))
+      .filter(
+        ({ kind, name, by, isOptional }) =>
+          by === "import" && !isOptional && !this.hasSource(kind, namespace, name),
+      )
+      .map(({ kind, name }) => `${kind} ${namespace}/${name}`);
   }
 
   /** The stand-in for a controller that a snapshot lacks has no manifest, but its pods have. */

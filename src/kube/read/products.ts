@@ -30,6 +30,7 @@ import {
 import type { SettingsFormat, WrittenSetting } from "./settings-format.ts";
 import type { StorageDriver } from "./storage-driver.ts";
 import { PARAMETER_CLASSES } from "./storage-parameters.ts";
+import type { StoreSecrets } from "./store-secrets.ts";
 import type { GlobalServices } from "./unmodelled-multi-cluster.ts";
 
 export interface ProductObjects {
@@ -69,6 +70,8 @@ export interface ProductObjects {
   readonly storeReferences?: readonly StoreReference[];
   /** By the kind of a resource: the names of the Secrets that its controller creates, which the manifests need not have. */
   readonly createdSecrets?: Readonly<Record<string, CreatedSecrets>>;
+  /** A workload that reads one of these Secrets is taken to call the store. */
+  readonly storeSecrets?: readonly StoreSecrets[];
   /** Set for a storage system. */
   readonly storageDriver?: StorageDriver;
 }
@@ -155,6 +158,7 @@ export class KnownProducts {
   readonly bareMetalClasses: readonly string[];
   readonly storeReferences: readonly StoreReference[];
   readonly createdSecrets: Readonly<Record<string, CreatedSecrets>>;
+  readonly storeSecrets: readonly StoreSecrets[];
   readonly storageDrivers: readonly StorageDriver[];
   readonly settingsFormats: readonly SettingsFormat[];
   readonly #kindsByGroup: ReadonlyMap<string, readonly CustomKinds[]>;
@@ -196,6 +200,7 @@ export class KnownProducts {
     this.customKinds = products.flatMap(({ kinds = [] }) => kinds);
     this.#kindsByGroup = Map.groupBy([...this.customKinds, ...KUBERNETES_KINDS], ({ group }) => group);
     this.storeReferences = products.flatMap(({ storeReferences = [] }) => storeReferences);
+    this.storeSecrets = products.flatMap(({ storeSecrets = [] }) => storeSecrets);
     this.createdSecrets = Object.fromEntries(
       products.flatMap(({ createdSecrets = {} }) => Object.entries(createdSecrets)),
     );

@@ -2,6 +2,7 @@ import type { Field } from "../../kube/read/field.ts";
 import type { ProductObjects } from "../../kube/read/products.ts";
 import { ANNOTATION_CLASSES, FIELD_CLASSES } from "./fields.ts";
 import { CLOUDNATIVEPG_CLUSTER, CLOUDNATIVEPG_POOLER, GROUP } from "./operator.ts";
+import { STORE_SECRETS } from "./secrets.ts";
 
 /** The kept paths are those that show a store's backups and its standbys. */
 export const OBJECTS: ProductObjects = {
@@ -56,6 +57,7 @@ export const OBJECTS: ProductObjects = {
   annotations: [{ keys: ["cnpg.io/(hibernation|reconciliationLoop|skipWalArchiving)"] }],
   annotationClasses: ANNOTATION_CLASSES,
   fieldClasses: FIELD_CLASSES,
+  storeSecrets: STORE_SECRETS,
   storeReferences: [
     {
       group: GROUP,

@@ -4,6 +4,7 @@ import { MARIADB_CONNECTION, secretsOfConnection, secretsOfDatabase } from "./co
 import { ANNOTATION_CLASSES, FIELD_CLASSES } from "./fields.ts";
 import { GROUP } from "./names.ts";
 import { MARIADB } from "./operator.ts";
+import { STORE_SECRETS } from "./secrets.ts";
 
 /** The fields with which a backup or an SqlJob chooses nodes or volumes, or takes capacity. */
 const JOB_PLACEMENT = [
@@ -51,6 +52,7 @@ export const OBJECTS: ProductObjects = {
   ],
   annotationClasses: ANNOTATION_CLASSES,
   fieldClasses: FIELD_CLASSES,
+  storeSecrets: STORE_SECRETS,
   createdSecrets: { MariaDB: secretsOfDatabase, Connection: secretsOfConnection },
 };
 

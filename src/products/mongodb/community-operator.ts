@@ -3,6 +3,7 @@
  * anti-affinity.
  */
 
+import type { Field } from "../../kube/read/field.ts";
 import { placementAt, TEMPLATE } from "../../kube/read/operators/field-paths.ts";
 import {
   addressSecret,
@@ -16,6 +17,7 @@ import {
   timerVariables,
 } from "../../kube/read/operators/manifest.ts";
 import type { Operator } from "../../kube/read/operators/operator.ts";
+import { textsAt } from "../../kube/read/store-secrets.ts";
 
 const RESOURCES = { requests: { cpu: "500m", memory: "400M" }, limits: { cpu: "1", memory: "500M" } };
 const VOLUMES = { "data-volume": "10G", "logs-volume": "2G" };
@@ -74,14 +76,7 @@ export const MONGODB_COMMUNITY: Operator = {
     const secrets = spec
       .at("users")
       .list()
-      .map((user) => {
-        const usual = `${name}-${user.at("db").stringOr("admin")}-${user.at("name").stringOr("")}`;
-        return addressSecret(
-          user.at("connectionStringSecretName").stringOr(usual),
-          serviceName,
-          ADDRESS_KEYS,
-        );
-      });
+      .map((user) => addressSecret(connectionSecretOf(name, user), serviceName, ADDRESS_KEYS));
     return [
       pods(name, members, "member"),
       ...(arbiters > 0 ? [pods(`${name}-arb`, arbiters, "arbiter")] : []),
@@ -90,3 +85,12 @@ export const MONGODB_COMMUNITY: Operator = {
     ];
   },
 };
+
+export function connectionSecretOf(resource: string, user: Field): string {
+  const [database = "admin"] = textsAt(user, "db");
+  const [secret = `${resource}-${database}-${textsAt(user, "name").join()}`] = textsAt(
+    user,
+    "connectionStringSecretName",
+  );
+  return secret;
+}

@@ -1,13 +1,15 @@
 /** Crunchy's operator. Source: internal/controller/postgrescluster and internal/naming of CrunchyData/postgres-operator. */
 
 import type { Field } from "../../kube/read/field.ts";
-import { inItem, placementAt } from "../../kube/read/operators/field-paths.ts";
+import { inItem, placementAt, section } from "../../kube/read/operators/field-paths.ts";
 import {
   addressSecret,
   budget,
   COUNT,
   claimFrom,
+  deployment,
   HOSTNAME,
+  type Labels,
   type Manifest,
   type Mapping,
   or,
@@ -33,22 +35,26 @@ export const CRUNCHY_POSTGRES_CLUSTER: Operator = {
     other: [
       "dynamicConfiguration leaderLeaseDurationSeconds syncPeriodSeconds disableDefaultPodScheduling",
       "proxy dataVolumeClaimSpec walVolumeClaimSpec tablespaceVolumes sidecars replicaCertCopy backups pgbackrest",
-      "pgbackrestConfig monitoring pgmonitor exporter instrumentation",
+      "pgBouncer pgbouncerConfig pgbackrestConfig monitoring pgmonitor exporter instrumentation",
     ],
     closed: {
       backups: "pgbackrest",
       "backups.pgbackrest": "sidecars",
       monitoring: "pgmonitor",
+      "proxy.pgBouncer":
+        "replicas port minAvailable metadata resources sidecars containers affinity tolerations topologySpreadConstraints priorityClassName",
       instrumentation: "resources",
       "patroni.dynamicConfiguration":
         "ttl loop_wait retry_timeout failsafe_mode synchronous_mode synchronous_mode_strict synchronous_node_count maximum_lag_on_failover",
     },
   },
   paths: (workload, name, resource) =>
-    inItem(resource, "instances", "replicas", placementAt, (item, index) =>
-      workload.endsWith(`${name}-${item.name || String(index).padStart(2, "0")}`),
-    ),
-  expand({ name, spec }, context) {
+    workload === `${name}-pgbouncer`
+      ? section(["spec", "proxy", "pgBouncer"])
+      : inItem(resource, "instances", "replicas", placementAt, (item, index) =>
+          workload.endsWith(`${name}-${item.name || String(index).padStart(2, "0")}`),
+        ),
+  expand({ name, spec }) {
     const cluster = { [`${CRUNCHY}/cluster`]: name };
     const sets = spec
       .at("instances")
@@ -68,11 +74,7 @@ export const CRUNCHY_POSTGRES_CLUSTER: Operator = {
       }),
     );
     const application = { ...patroniRule(settings, instances, false), group: `${name}-postgres` };
-    const defaults = spec.at("disableDefaultPodScheduling").booleanOr(false)
-      ? []
-      : [spread(cluster, HOSTNAME), spread(cluster, ZONE)];
-    if (spec.at("proxy").present)
-      context.warn(spec.at("proxy"), "proxy", "the PgBouncer pods and their Service are missing");
+    const defaults = defaultSpreadOf(spec, cluster);
     const workloads = sets.flatMap(({ set, setName, replicas }) => {
       const selector = { ...cluster, [`${CRUNCHY}/instance-set`]: setName };
       const pods = statefulSet({
@@ -112,12 +114,58 @@ export const CRUNCHY_POSTGRES_CLUSTER: Operator = {
       ...workloads,
       serviceFor("primary", "master"),
       ...(instances > 1 ? [serviceFor("replicas", "replica")] : []),
+      ...poolOf(name, spec),
       ...users.map((user) =>
         addressSecret(`${name}-pguser-${user}`, `${name}-primary`, ["host", "uri", "jdbc-uri"]),
       ),
     ];
   },
 };
+
+function defaultSpreadOf(spec: Field, selector: Labels): unknown[] {
+  const isDisabled = spec.at("disableDefaultPodScheduling").booleanOr(false);
+  return isDisabled ? [] : [spread(selector, HOSTNAME), spread(selector, ZONE)];
+}
+
+/** secrets.ts leads its clients to it. */
+function poolOf(cluster: string, spec: Field): Manifest[] {
+  const pool = spec.in("proxy", "pgBouncer");
+  if (!pool.present) return [];
+  const name = `${cluster}-pgbouncer`;
+  const selector = { [`${CRUNCHY}/cluster`]: cluster, [`${CRUNCHY}/role`]: "pgbouncer" };
+  const replicas = pool.at("replicas").integerOr(1, COUNT);
+  const env = [{ name: "PGHOST", value: `${cluster}-primary` }];
+  const pods = deployment({
+    name,
+    replicas,
+    selector,
+    labels: [spec.in("metadata", "labels"), pool.in("metadata", "labels")],
+    pod: {
+      ...placementIn(pool),
+      topologySpreadConstraints: [
+        ...pool.at("topologySpreadConstraints").list(),
+        ...defaultSpreadOf(spec, selector),
+      ],
+      containers: [
+        { name: "pgbouncer", image: "crunchy-pgbouncer", resources: pool.at("resources"), env },
+        ...sidecarWith("pgbouncer-config", pool.in("sidecars", "pgbouncerConfig", "resources")),
+        ...containersIn(pool.at("containers")),
+      ],
+    },
+    template: {
+      metadata: {
+        annotations: patched(spec.in("metadata", "annotations"), pool.in("metadata", "annotations")),
+      },
+    },
+  });
+  const minAvailable = pool.at("minAvailable");
+  const hasBudget = minAvailable.present || replicas > 1;
+  return [
+    { ...pods, spec: patched(pods.spec, { strategy: { rollingUpdate: { maxUnavailable: 0 } } }) },
+    service(name, selector, or(pool.at("port"), PORT)),
+    ...(hasBudget ? [budget(name, selector, { minAvailable: or(minAvailable, 1) })] : []),
+  ];
+}
 
 function containersOf(set: Field, spec: Field): Mapping[] {
   const backupSidecars = spec.in("backups", "pgbackrest", "sidecars");

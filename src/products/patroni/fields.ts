@@ -5,7 +5,7 @@
 import { below, HARMLESS, SIDECAR } from "../../kube/read/field-class-parts.ts";
 import { combinedClasses, type FieldClasses } from "../../kube/read/field-classes.ts";
 import type { KindFieldClasses } from "../../kube/read/products.ts";
-import { POSTGRESQL_PARAMETERS } from "../postgresql/fields.ts";
+import { PGBOUNCER_PARAMETERS, POSTGRESQL_PARAMETERS } from "../postgresql/fields.ts";
 import { CRUNCHY_POSTGRES_CLUSTER } from "./crunchy.ts";
 import { ZALANDO_POSTGRESQL } from "./zalando.ts";
 
@@ -61,7 +61,7 @@ const CRUNCHY: FieldClasses = {
   simulated: [
     "instances.(name|replicas|resources|affinity|tolerations|topologySpreadConstraints|priorityClassName|minAvailable)",
     "instances.(dataVolumeClaimSpec|walVolumeClaimSpec|tablespaceVolumes|sidecars|metadata.labels) metadata.labels",
-    "disableDefaultPodScheduling proxy users.name patroni.(leaderLeaseDurationSeconds|syncPeriodSeconds)",
+    "disableDefaultPodScheduling users.name patroni.(leaderLeaseDurationSeconds|syncPeriodSeconds)",
     "backups.pgbackrest.sidecars (monitoring.pgmonitor.exporter|instrumentation).resources",
     `patroni.dynamicConfiguration.(pause|${PATRONI_SETTINGS})`,
   ],
@@ -103,6 +103,27 @@ const CRUNCHY: FieldClasses = {
   },
 };
 
+const CRUNCHY_POOL: FieldClasses = {
+  simulated: [
+    "replicas port resources affinity tolerations topologySpreadConstraints priorityClassName minAvailable",
+    "sidecars metadata.labels",
+  ],
+  harmless: {
+    [HARMLESS.access]: ["customTLSSecret"],
+    [HARMLESS.address]: ["service.(type|nodePort|ipFamil*)"],
+    [HARMLESS.label]: ["service.metadata.labels"],
+    [HARMLESS.process]: ["image volumes.additional.(name|containers|image|readOnly)"],
+    [HARMLESS.default]: ["service.*TrafficPolicy=Cluster"],
+  },
+  gaps: {
+    "the pool passes every query to the primary, with its default settings": [
+      "config.(databases|files|users)",
+    ],
+    "the Service sends requests to all its ready pods": ["service.*TrafficPolicy"],
+    "the pods lack this volume": ["volumes"],
+  },
+};
+
 export const FIELD_CLASSES: readonly KindFieldClasses[] = [
   {
     group: ZALANDO_POSTGRESQL.group,
@@ -119,7 +140,9 @@ export const FIELD_CLASSES: readonly KindFieldClasses[] = [
     ...combinedClasses(
       below("spec", CRUNCHY),
       below("spec.(config|patroni.dynamicConfiguration.postgresql).parameters", PARAMETERS),
-      below("spec.instances.containers", SIDECAR),
+      below("spec.proxy.pgBouncer", CRUNCHY_POOL),
+      below("spec.proxy.pgBouncer.config.global", PGBOUNCER_PARAMETERS),
+      below("spec.(instances|proxy.pgBouncer).containers", SIDECAR),
     ),
   },
 ];

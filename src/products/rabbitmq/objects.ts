@@ -2,6 +2,7 @@ import type { ProductObjects } from "../../kube/read/products.ts";
 import { ANNOTATION_CLASSES, FIELD_CLASSES } from "./fields.ts";
 import { SETTINGS_FORMATS } from "./formats.ts";
 import { NO_DEFAULT_SPREAD, RABBITMQ_CLUSTER } from "./operator.ts";
+import { STORE_SECRETS } from "./secrets.ts";
 
 export const OBJECTS: ProductObjects = {
   operators: [RABBITMQ_CLUSTER],
@@ -24,6 +25,7 @@ export const OBJECTS: ProductObjects = {
     },
   ],
   fieldClasses: FIELD_CLASSES,
+  storeSecrets: STORE_SECRETS,
   settingsFormats: SETTINGS_FORMATS,
   annotationClasses: ANNOTATION_CLASSES,
 };

@@ -10,8 +10,8 @@ import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { ALL_SIGNS, type SecretServerSigns } from "../applications/signs.ts";
 import type { CompiledInput } from "./compiled-input.ts";
 import { type Host, type HostReference, podsHost, referencesTo } from "./hosts.ts";
-import { runs } from "./infer-calls.ts";
 import { manifestsOf, nameIn, textIn } from "./manifests.ts";
+import { runs } from "./roles.ts";
 import { nameOf } from "./service-graph.ts";
 
 export function registries({ graph, resolve }: CompiledInput): HostReference[] {

@@ -4,12 +4,11 @@ import type { Service } from "../../kube/api/services.ts";
 import type { WorkloadObject } from "../../kube/api/workloads.ts";
 import type { Setting } from "../../kube/read/pod-configuration.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
-import { dataStoreKind, imageName } from "../applications/data-stores.ts";
-import { anySign, MONITORING_NAME } from "../applications/signs.ts";
-import { keyOfAny } from "../applications/workloads.ts";
+import { anySign } from "../applications/signs.ts";
 import { imagesNamed, PROXY_PROGRAMS } from "../balancers/registry.ts";
 import { type Address, addressesIn } from "./addresses.ts";
 import { withoutCycles } from "./call-chains.ts";
+import { isDataStore, MONITOR_IMAGE, programOf, rankOf, runs, TELEMETRY_SERVICE } from "./roles.ts";
 import { nameOf, type ServiceGraph } from "./service-graph.ts";
 
 export interface InferredCall {
@@ -33,17 +32,8 @@ export const TELEMETRY_KEY = new RegExp(
   "i",
 );
 const CLEAR_TELEMETRY_KEY = new RegExp(`otel_|otlp|${MONITORING_WORD}`, "i");
-const TELEMETRY_SERVICE = new RegExp(
-  `otel|opentelemetry|jaeger|zipkin|statsd|datadog|fluent|grafana|logstash|pushgateway|collector|tempo(?!r)|${MONITORING_NAME}`,
-);
 /** An address that a program only hands to others: to the pods that it injects into, or to browsers. */
 const PASSED_ON_KEY = /inject|cors|origin|redirect|external|public/i;
-const WATCHER = anySign(({ monitoring }) => monitoring?.watchers);
-/** These programs name the Services that they watch or feed, and keep serving without them. */
-const MONITOR_IMAGE = new RegExp(
-  String.raw`(?:^|/)(?:${WATCHER}|grafana|[\w-]*exporter|opentelemetry-collector[\w-]*|vmagent|alloy|promtail|fluent[\w-]*)(?:[:@]|$)`,
-);
-
 /** The clients of a cache and of a feature flag server fall back to the source or to a default. */
 const FALLBACK_SERVICE = /memcached|flagd|unleash/;
 
@@ -133,24 +123,6 @@ function isUncertain(
   );
 }
 
-export function isDataStore({ template }: WorkloadObject): boolean {
-  const kind = dataStoreKind({ containers: template.spec.containers.slice(0, 1) });
-  return kind === "database" || kind === "cache";
-}
-
-export function isMonitoring(workload: WorkloadObject): boolean {
-  return runs(workload, MONITOR_IMAGE) || TELEMETRY_SERVICE.test(workload.metadata.name);
-}
-
-function programOf({ template }: WorkloadObject): string {
-  return imageName(template.spec.containers[0]?.image ?? "");
-}
-
-/** Whether the image of the workload's first container matches. */
-export function runs({ template }: WorkloadObject, image: RegExp): boolean {
-  return image.test(template.spec.containers[0]?.image ?? "");
-}
-
 /** The components of a monitoring system need each other, although their names sound like telemetry. */
 export function isOptional(from: WorkloadObject, { metadata }: Service, context: string): boolean {
   if (FALLBACK_SERVICE.test(metadata.name) || PASSED_ON_KEY.test(context)) return true;
@@ -158,11 +130,4 @@ export function isOptional(from: WorkloadObject, { metadata }: Service, context:
   return word === undefined
     ? TELEMETRY_KEY.test(context)
     : !from.metadata.name.includes(word) || CLEAR_TELEMETRY_KEY.test(context);
-}
-
-/** Requests are treated as writes, so the primary's Service comes first, and a headless one last. */
-function rankOf({ selector = {}, metadata, headless }: Service, graph: ServiceGraph): number {
-  if (keyOfAny(selector, graph.primaryLabels) !== undefined || /-(?:master|primary)$/.test(metadata.name))
-    return 0;
-  return headless ? 2 : 1;
 }

@@ -8,10 +8,10 @@ import { NETWORK_AGENTS } from "../balancers/registry.ts";
 import type { CompiledInput } from "./compiled-input.ts";
 import { externalDnsNames } from "./external-dns.ts";
 import { type HostReference, referencesTo } from "./hosts.ts";
-import { runs } from "./infer-calls.ts";
 import { routingProxies } from "./ingress-controllers.ts";
 import { kubeadmEndpoints } from "./kubeadm.ts";
 import { manifestsOf, nameIn, textIn } from "./manifests.ts";
+import { runs } from "./roles.ts";
 import { nameOf } from "./service-graph.ts";
 
 /** The addresses in well-known ConfigMaps. k3s and RKE2 have none, because their agents learn all servers. */

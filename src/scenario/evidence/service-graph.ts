@@ -12,6 +12,8 @@ import type { FoundApplications } from "../applications/find.ts";
 import { keyOfAny } from "../applications/workloads.ts";
 import type { ServiceLookup } from "./addresses.ts";
 import { namedServicesOf } from "./named-services.ts";
+import { templateSettings } from "./secret-templates.ts";
+import { withStoreSecrets } from "./store-secrets.ts";
 
 export interface ServiceGraph {
   /** The running workloads that each Service selects. */
@@ -19,7 +21,7 @@ export interface ServiceGraph {
   /** All workloads that keep running, with or without a Service. */
   readonly running: readonly WorkloadObject[];
   readonly primaryLabels: readonly string[];
-  /** The settings of each workload that is behind a Service. */
+  /** The settings of each workload that is behind a Service, with the addresses that its Secrets stand for. */
   readonly settings: ReadonlyMap<WorkloadObject, readonly Setting[]>;
   readonly clientsOf: (service: Service) => ServiceClients | undefined;
   readonly lookUpFrom: (caller: WorkloadObject) => ServiceLookup;
@@ -56,14 +58,15 @@ export function serviceGraph(
   );
   const applicationOf = (workload: WorkloadObject): string =>
     firstMembers.get(workload) ?? subjectOf(workload);
-  return {
+  const fromTemplates = templateSettings(configuration);
+  const graph: ServiceGraph = {
     backends,
     running,
     primaryLabels,
     settings: new Map(
       [...served].map((one) => [
         one,
-        [...configuration.settingsOf(one), ...namedServicesOf(one, configuration)],
+        [...configuration.settingsOf(one), ...fromTemplates(one), ...namedServicesOf(one, configuration)],
       ]),
     ),
     clientsOf: (service) => clients.get(nameOf(service)),
@@ -71,6 +74,7 @@ export function serviceGraph(
     applicationOf,
     applicationsBehind: (service) => (backends.get(service) ?? []).map(applicationOf),
   };
+  return { ...graph, settings: withStoreSecrets(graph, configuration) };
 }
 
 export function nameOf({ metadata }: KubernetesObject): string {

@@ -6,7 +6,8 @@ import type { Service } from "../../../kube/api/services.ts";
 import type { WorkloadObject } from "../../../kube/api/workloads.ts";
 import type { PodConfiguration, Setting } from "../../../kube/read/pod-configuration.ts";
 import { addressesIn, isComment } from "../../evidence/addresses.ts";
-import { type InferredCall, isMonitoring, isOptional } from "../../evidence/infer-calls.ts";
+import { type InferredCall, isOptional } from "../../evidence/infer-calls.ts";
+import { isMonitoring } from "../../evidence/roles.ts";
 import { nameOf, type ServiceGraph } from "../../evidence/service-graph.ts";
 
 export interface FoundExternal {

@@ -9,11 +9,9 @@ import type { PodConfiguration, Setting } from "../../../kube/read/pod-configura
 import { managedBy } from "../../../kube/rules/workload-kinds.ts";
 import { anySign } from "../../applications/signs.ts";
 import { addressesIn, isComment } from "../../evidence/addresses.ts";
-import { type InferredCalls, isDataStore, isMonitoring } from "../../evidence/infer-calls.ts";
+import type { InferredCalls } from "../../evidence/infer-calls.ts";
+import { isApplication, isDataStore, STORE_WORD } from "../../evidence/roles.ts";
 import { nameOf, type ServiceGraph } from "../../evidence/service-graph.ts";
-
-/** Kubernetes calls these itself, or they only act on its API. */
-const PLATFORM_NAME = /(?:^|-)(?:webhooks?|admission|operator|controller-manager)(?:-|$)/;
 
 /** Returns one Service of each application that is not exposed, and that no other Service is configured to call. */
 export function uncalledServices(graph: ServiceGraph, { calls, leftOut }: InferredCalls): Service[] {
@@ -68,16 +66,19 @@ export function unknownStores(graph: ServiceGraph, described: readonly Setting[]
       addressesIn({ name, text }, from.metadata.namespace, graph.lookUpFrom(from)).some(
         ({ service }) => graph.applicationsBehind(service).length > 0 || service.selector !== undefined,
       );
+    // The name of a Secret can show where its unknown value leads (store-secrets.ts).
+    const isFollowed = ({ name, isUnknown }: Setting): boolean =>
+      isUnknown === true && settings.some((other) => other.name === name && isSimulated(name, other.text));
     const found = settings.find(
       (setting) =>
         !described.includes(setting) &&
+        !isFollowed(setting) &&
         storeAddressesIn(setting).some((line) => !isSimulated(setting.name, line)),
     );
     return found === undefined ? [] : [`${found.name} of ${nameOf(from)}`];
   });
 }
 
-const STORE_WORD = `db|database|datasource|${anySign(({ addresses }) => addresses?.variables)}`;
 const STORE_VARIABLE = new RegExp(
   `(?:^|_)(?:${STORE_WORD})_?(?:host(?:name)?|addr(?:ess)?|ur[il]|dsn|endpoint|(?:bootstrap_)?servers?|brokers?|connection_?string)$`,
   "i",
@@ -103,9 +104,4 @@ function storeAddressesIn({ name, text, isUnknown }: Setting): string[] {
     .filter((line) => line.trim() !== "" && !isComment(line))
     .filter((line) => isStoreVariable || STORE_URL.test(line) || STORE_PORT.test(line))
     .filter((line) => !NOT_REMOTE.test(line.replace(/\/\/[^\s/]*@/, "//")));
-}
-
-function isApplication(workload: WorkloadObject): boolean {
-  const { namespace, name } = workload.metadata;
-  return namespace !== "kube-system" && !PLATFORM_NAME.test(name) && !isMonitoring(workload);
 }

@@ -1,0 +1,76 @@
+/** Guesses what a workload or a Service is for, from its name and its image. */
+
+import type { Service } from "../../kube/api/services.ts";
+import type { WorkloadObject } from "../../kube/api/workloads.ts";
+import { dataStoreKind, imageName } from "../applications/data-stores.ts";
+import { anySign, MONITORING_NAME } from "../applications/signs.ts";
+import { keyOfAny } from "../applications/workloads.ts";
+import type { ServiceGraph } from "./service-graph.ts";
+
+export const TELEMETRY_SERVICE = new RegExp(
+  `otel|opentelemetry|jaeger|zipkin|statsd|datadog|fluent|grafana|logstash|pushgateway|collector|tempo(?!r)|${MONITORING_NAME}`,
+);
+const WATCHER = anySign(({ monitoring }) => monitoring?.watchers);
+/** These programs name the Services that they watch or feed, and keep serving without them. */
+export const MONITOR_IMAGE = new RegExp(
+  String.raw`(?:^|/)(?:${WATCHER}|grafana|[\w-]*exporter|opentelemetry-collector[\w-]*|vmagent|alloy|promtail|fluent[\w-]*)(?:[:@]|$)`,
+);
+
+/** Kubernetes calls these itself, or they only act on its API. */
+const PLATFORM_NAME = /(?:^|-)(?:webhooks?|admission|operator|controller-manager)(?:-|$)/;
+
+const POOL_IMAGE = /bouncer|pgpool|pgcat|odyssey|proxysql|router/;
+
+/** The words for a store in the names of variables. */
+export const STORE_WORD = `db|database|datasource|${anySign(({ addresses }) => addresses?.variables)}`;
+
+/** Whether it serves the users' requests, and neither the cluster nor its monitoring. */
+export function isApplication(workload: WorkloadObject): boolean {
+  return !isPlatform(workload) && !isMonitoring(workload);
+}
+
+export function isPlatform({ metadata }: WorkloadObject): boolean {
+  return metadata.namespace === "kube-system" || PLATFORM_NAME.test(metadata.name);
+}
+
+export function isConnectionPool(workload: WorkloadObject): boolean {
+  return POOL_IMAGE.test(programOf(workload));
+}
+
+export function isDataStore({ template }: WorkloadObject): boolean {
+  const kind = dataStoreKind({ containers: template.spec.containers.slice(0, 1) });
+  return kind === "database" || kind === "cache";
+}
+
+export function isMonitoring(workload: WorkloadObject): boolean {
+  return runs(workload, MONITOR_IMAGE) || TELEMETRY_SERVICE.test(workload.metadata.name);
+}
+
+export function programOf({ template }: WorkloadObject): string {
+  return imageName(template.spec.containers[0]?.image ?? "");
+}
+
+/** Whether the image of the workload's first container matches. */
+export function runs({ template }: WorkloadObject, image: RegExp): boolean {
+  return image.test(template.spec.containers[0]?.image ?? "");
+}
+
+/** Returns the Service that clients would use of each application among the servers. A primary stands for its replicas. */
+export function mainServicesOf(servers: readonly WorkloadObject[], graph: ServiceGraph): Service[] {
+  const services = [...graph.backends].flatMap(([service, backends]) =>
+    graph.clientsOf(service) !== "metrics" && backends.some((backend) => servers.includes(backend))
+      ? [service]
+      : [],
+  );
+  const bestRank = Math.min(...services.map((service) => rankOf(service, graph)));
+  const best = services.filter((service) => rankOf(service, graph) === bestRank);
+  const byApplication = Map.groupBy(best, (service) => graph.applicationsBehind(service)[0]);
+  return [...byApplication.values()].flatMap((ofApplication) => ofApplication.slice(0, 1));
+}
+
+/** Requests are treated as writes, so the primary's Service comes first, and a headless one last. */
+export function rankOf({ selector = {}, metadata, headless }: Service, graph: ServiceGraph): number {
+  if (keyOfAny(selector, graph.primaryLabels) !== undefined || /-(?:master|primary)$/.test(metadata.name))
+    return 0;
+  return headless ? 2 : 1;
+}
