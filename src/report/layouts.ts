@@ -25,8 +25,8 @@ import type { CommitLatency } from "../cluster/etcd/commit-latency.ts";
 import { currencyPrefix } from "../kube/machines/currencies.ts";
 import type { FailureOutcome, StoreOutcome } from "../outages/types.ts";
 import { type AddedLatency, addedLatencyText, slowestService } from "./added-latency.ts";
-import { lastingText } from "./lasting-text.ts";
 import { type MeanBreakdown, meanBreakdowns } from "./mean-breakdowns.ts";
+import { lastingText } from "./phrases/lasting.ts";
 import { quorumCell, rpoCell, rtoCell } from "./recovery-text.ts";
 import { STATE_PHRASES } from "./state-text.ts";
 

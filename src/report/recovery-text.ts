@@ -11,15 +11,14 @@ import {
   type FailureOutcome,
   type Measured,
   REQUIREMENTS,
-  type RecoveryResult,
   type RecoveryRow,
   type RecoveryTable,
   type ServiceYear,
   type StoreOutcome,
   type YearlyDowntime,
 } from "../outages/types.ts";
-import type { Health } from "./data/report.ts";
-import { lastingText } from "./lasting-text.ts";
+import { type CellState, resultWord } from "./data/service-states.ts";
+import { lastingText } from "./phrases/lasting.ts";
 
 /** The scenario does not measure the value. */
 export const NOT_MEASURED = "–";
@@ -36,19 +35,14 @@ export function hiddenText<Row extends RecoveryRow>(
   countOf: (rows: readonly Row[]) => number = (rows) => rows.length,
 ): string {
   if (hidden.length === 0) return "";
-  const resultOf = ({ result, atRisk }: Row) => (atRisk && result !== "missed" ? "atRisk" : result);
-  const count = (result: RecoveryResult | "atRisk"): number =>
-    countOf(hidden.filter((row) => resultOf(row) === result));
-  const met = soFar("met", hidden.some(isMetSoFar));
-  const parts = [
-    ...(count("missed") > 0 ? [`${count("missed")} missed`] : []),
-    ...(count("atRisk") > 0 ? [`${count("atRisk")} at risk`] : []),
-    ...(count("warn") > 0 ? [`${count("warn")} with a warning`] : []),
-    ...(count("met") > 0 ? [`${count("met")} ${met}`] : []),
-  ];
   const total = countOf(hidden);
+  const counts = (["missed", "atRisk", "met"] as const)
+    .map((state) => ({ state, count: countOf(hidden.filter((row) => rowState(row) === state)) }))
+    .filter(({ count }) => count > 0);
   const more = `… and ${counted(total, `more ${noun}`)}`;
-  if (total > 1 && count("met") === total) return `${more}, all ${met}.`;
+  if (total > 1 && counts.some(({ state, count }) => state === "met" && count === total))
+    return `${more}, all ${resultWord("met")}.`;
+  const parts = counts.map(({ state, count }) => `${count} ${resultWord(state)}`);
   return `${more}${parts.length === 0 ? "" : `: ${parts.join(", ")}`}.`;
 }
 
@@ -158,20 +152,21 @@ export function manualActionCell({ rto, manualAction }: RecoveryRow): string {
 
 export const METRIC_NAMES: Readonly<Record<string, string>> = { rto: "RTO", rpo: "RPO", writesLost: "RPO" };
 
+/** The result of a row as the screens give it. Its `result` is that of the CSV and the JSON. */
+export function rowState({ result, isUndecided, atRisk }: RecoveryRow): Exclude<CellState, "undecided"> {
+  if (result === "missed" && !isUndecided) return "missed";
+  if (result === "warn" || isUndecided || atRisk) return "atRisk";
+  return result === "met" ? "met" : "unjudged";
+}
+
 /** A bare "met" is about all of the row's figures. Otherwise the cell says which objective was met. */
 export function resultCell(row: RecoveryRow): string {
-  const { result, missed, isUndecided, isUncovered, atRisk, isUnsearched } = row;
-  if (atRisk && result !== "missed") return "at risk";
-  if (isUndecided) return "not decided";
-  if (result === "none") return isUncovered ? "not covered" : "no objective";
-  if (result === "warn") return "warning";
-  if (result === "met") {
-    const met = metText(row);
-    return met === undefined ? "no objective" : soFar(met, isUnsearched);
-  }
-  const names = new Set(missed.map((metric) => METRIC_NAMES[metric]));
-  if (names.has(undefined)) return "missed";
-  return `${names.size > 1 ? "both" : [...names].join()} missed`;
+  const state = rowState(row);
+  if (state === "unjudged") return row.isUncovered ? "not covered" : "no objective";
+  if (state === "met") return metText(row) ?? "no objective";
+  const names = new Set(row.missed.map((metric) => METRIC_NAMES[metric]));
+  if (state === "atRisk" || names.has(undefined)) return resultWord(state);
+  return `${names.size > 1 ? "both" : [...names].join()} ${resultWord(state)}`;
 }
 
 function metText({ bounded, rto, store, isCache }: RecoveryRow): string | undefined {
@@ -185,23 +180,10 @@ function metText({ bounded, rto, store, isCache }: RecoveryRow): string | undefi
   return bounded.includes("availability") ? "availability met" : undefined;
 }
 
-/** Marks a good result that has not had its whole challenge. {@link UNSEARCHED_NOTE} explains that. */
-export function soFar(text: string, isUnsearched: boolean | undefined): string {
-  return isUnsearched ? `${text} so far` : text;
+/** Whether the row is met without its whole challenge, which one note under its table then says. */
+export function isMetUnsearched(row: RecoveryRow): boolean {
+  return rowState(row) === "met" && row.isUnsearched === true;
 }
-
-export const UNSEARCHED_NOTE = '"so far" means not searched for risks after the FAIL';
-
-export function isMetSoFar({ result, isUnsearched, atRisk }: RecoveryRow): boolean {
-  return result === "met" && isUnsearched === true && !atRisk;
-}
-
-export const RESULT_HEALTH: Readonly<Record<RecoveryResult, Health>> = {
-  missed: "down",
-  warn: "degraded",
-  met: "ok",
-  none: "unknown",
-};
 
 export function yearlyCell({ downtimePerYear }: Pick<RecoveryRow, "downtimePerYear">): string {
   return downtimePerYear === undefined ? NOT_MEASURED : downtimeText(downtimePerYear);

@@ -16,7 +16,7 @@ import {
   type RecoveryTable,
 } from "../outages/types.ts";
 import { classNoun, failureCount } from "./failure-groups.ts";
-import { repairClause } from "./lasting-text.ts";
+import { repairClause } from "./phrases/lasting.ts";
 import { rpoCell, rtoCell } from "./recovery-text.ts";
 import { whenText } from "./summary/objective-text.ts";
 

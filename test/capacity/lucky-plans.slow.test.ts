@@ -78,7 +78,7 @@ describe("a plan whose trials have one seed", () => {
     const failures = [{ kind: "power", scope: { eachNode: true }, at: "2m", separateRuns: true }];
     const file = threeNodes({ horizon: "12m", failures });
     const text = await plan(file, "--pool", "a/app", "--min", "3", "--max", "4");
-    expect(text).toMatch(/^(PASS|WARN) 4 nodes .* 3 MISSED\* /);
+    expect(text).toMatch(/^(PASS|WARN) 4 nodes .* 3 missed\* /);
     expect((await workspace.inFolder("run", `${file}-plan/counter-example-3.yaml`)).code).toBe(1);
   });
 

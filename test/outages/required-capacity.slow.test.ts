@@ -152,7 +152,7 @@ it.each([
 
 it("the table of one pool shows a missed requirement", async () => {
   const file = fileWith({}, { ...rto("15m"), plan: { pool: "b/app", min: 1, max: 2 } });
-  expect(await outputOf("plan", file)).toMatch(/REQUIREMENTS.* MISSED .* not met/);
+  expect(await outputOf("plan", file)).toMatch(/REQUIREMENTS.* missed .* missed/);
 });
 
 it("--try-fixes finds the change that meets the requirements", async () => {

@@ -224,7 +224,7 @@ describe("the numbers in a report", () => {
     expect(
       printed.pool?.replace(/\s+/g, " ").startsWith(`${verdict.status.toUpperCase()} ${verdict.headline}`),
     ).toBe(true);
-    expect(printed.pool?.match(/^\d(?= +(?:met|MISSED))/gm)).toEqual(["2", "3", "4"]);
+    expect(printed.pool?.match(/^\d(?= +(?:met|missed))/gm)).toEqual(["2", "3", "4"]);
     expect(
       printed.pool?.split("\n").filter((line) => line.length > 80 && !line.includes("seatrial run")),
     ).toEqual([]);

@@ -208,7 +208,7 @@ describe("layouts with objectives", () => {
     expect(rows()[0]?.cells[0]).toMatchObject({ text: "unknown", note: "after 20s" });
     expect(text).toContain("--horizon");
     expect(text).toMatchSnapshot();
-    expect(lines().join()).not.toContain("!");
+    expect(lines().join()).not.toContain("✕");
     const withDecided = compared(early("a"), dear);
     expect(withDecided.chosen).toEqual(["dear"]);
     expect(withDecided.text).toMatchSnapshot();

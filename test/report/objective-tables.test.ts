@@ -76,7 +76,7 @@ describe("the table of objectives", () => {
   it("always has a row, and counts the others", () => {
     expect(
       linesOf(objectiveSection([MET, MET, { ...MET, status: "warn" }, MET], 80, false), 0).slice(2),
-    ).toEqual(["… and 3 more objectives: met or warning (--details)"]);
+    ).toEqual(["… and 3 more objectives: met or at risk (--details)"]);
   });
 
   it("is left out if the verdict states the only objective", () => {

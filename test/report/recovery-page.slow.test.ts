@@ -63,7 +63,7 @@ describe("the data of the report", () => {
     expect(failures.map(({ failure }) => failure)).toEqual(rows.map(({ failure }) => failure));
     const { cells = [] } = failures.find(({ failure }) => failure === "brief") ?? {};
     expect(cells).toContainEqual({ text: "until repair", health: "degraded" });
-    expect(cells.at(-1)).toEqual({ text: "warning", health: "degraded" });
+    expect(cells.at(-1)).toEqual({ text: "at risk", health: "degraded" });
   });
 
   it("has a median and a band for each failure, over its own runs", () => {

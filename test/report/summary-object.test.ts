@@ -244,9 +244,7 @@ describe("the summary of one policy", () => {
       );
       return screenOf(inputOf(inTurn(runs, separateFailures).runs, [RTO], { separateFailures })).join("\n");
     };
-    expect(screenAfter(20)).toMatch(
-      /^FAIL .*too short to decide 1 of 2 failures.*20s +not decided.*--horizon/s,
-    );
+    expect(screenAfter(20)).toMatch(/^FAIL .*too short to decide 1 of 2 failures.*20s +at risk.*--horizon/s);
     expect(screenAfter(300)).toMatch(/unknown after 5m +RTO missed/);
   });
 

@@ -6,7 +6,7 @@ import type { ReviewedFinding } from "../../base/check/review.ts";
 import type { TextTable } from "../../base/text-table.ts";
 import { secondsText } from "../../base/units/duration-text.ts";
 import { capitalised, listText, nameText } from "../../base/words.ts";
-import { lastingText } from "../lasting-text.ts";
+import { lastingText } from "../phrases/lasting.ts";
 import { environmentsText } from "./production.ts";
 import { isChanged } from "./words.ts";
 

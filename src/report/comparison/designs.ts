@@ -9,6 +9,7 @@ import type { DesignPlan } from "../../capacity/designs/plan-designs.ts";
 import type { RatedDesign } from "../../capacity/designs/search.ts";
 import { PLAN_FILES } from "../../capacity/plan-folder.ts";
 import { addedLatencyText, slowestService } from "../added-latency.ts";
+import { resultWord } from "../data/service-states.ts";
 import type { DesignAnswer } from "../designs/answer.ts";
 import {
   type FailureColumn,
@@ -167,6 +168,6 @@ function timeText(rated: RatedDesign, failures: FailureColumn, plan: DesignPlan)
 
 function resultCell(rated: RatedDesign, plan: DesignPlan): ComparisonCell {
   if (rated === plan.best && plan.placements?.risks.length)
-    return isRefuted(plan) ? { text: "needs fix", isMiss: true } : { text: "at risk" };
+    return isRefuted(plan) ? { text: "needs fix", isMiss: true } : { text: resultWord("atRisk") };
   return { text: resultText(rated), isMiss: rated.result !== "passes" };
 }

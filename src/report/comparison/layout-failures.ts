@@ -25,8 +25,9 @@ import { termFor } from "../../base/topology-terms.ts";
 import { capitalised } from "../../base/words.ts";
 import { DATA_METRICS } from "../../experiments/runner/objectives.ts";
 import { COURSES, type StoreOutcome } from "../../outages/types.ts";
-import { awaitsRepair } from "../lasting-text.ts";
+import { resultWord } from "../data/service-states.ts";
 import { quorumText, storeName, timeParts } from "../layouts.ts";
+import { awaitsRepair } from "../phrases/lasting.ts";
 import { rpoCell } from "../recovery-text.ts";
 import { NONE } from "../terminal/estimates.ts";
 import { REPAIR_NOTE } from "./metric-columns.ts";
@@ -188,6 +189,6 @@ function harmTexts(cells: readonly LayoutCell[], showsCapacity: boolean): string
     pending > 0 && `${pending} Pending`,
     showsCapacity && carried < 1 && `capacity ${fractionText(carried)}`,
     quorum !== undefined && `etcd ${quorum}`,
-    outcomes.some(({ atRisk }) => atRisk) && "at risk",
+    outcomes.some(({ atRisk }) => atRisk) && resultWord("atRisk"),
   ].filter((text) => text !== false);
 }

@@ -77,7 +77,7 @@ function calleeText({ ranked: [best] }: LayoutRanking): string {
   return sentence === "" ? "" : `${best?.name}: ${sentence}`;
 }
 
-/** The usual widths of the cells, such as `! until repair` and `3.7ms to 14ms`. */
+/** The usual widths of the cells, such as `✕ until repair` and `3.7ms to 14ms`. */
 const WIDTHS = { nodes: 5, figure: 7, recovery: 14, range: 14 };
 const FAILURE_COLUMNS = { fewest: 2, most: 3 };
 

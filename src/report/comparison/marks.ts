@@ -1,9 +1,10 @@
 /** The marks in the table of a comparison, and the notes below it. The terminal and the page use the same ones. */
 
+import { resultMark } from "../data/service-states.ts";
 import type { ComparisonCandidate, ComparisonCell, ComparisonColumn, ComparisonTable } from "./types.ts";
 
 const CHOICE_MARK = "✓";
-const MISS_MARK = "!";
+const MISS_MARK = resultMark("missed");
 const CLEAR_MARK = "*";
 
 /** The cells that name a row. */

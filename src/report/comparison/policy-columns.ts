@@ -11,7 +11,7 @@ import { counted } from "../../base/text-table.ts";
 import { listText } from "../../base/words.ts";
 import { PENDING_METRIC } from "../../experiments/statistics/placed-work.ts";
 import { isOf } from "../../experiments/statistics/study-summary.ts";
-import { awaitsRepair } from "../lasting-text.ts";
+import { awaitsRepair } from "../phrases/lasting.ts";
 import { lossesText } from "../plan/words.ts";
 import { POLICIES_FILE } from "../policies-csv.ts";
 import { rtoCell } from "../recovery-text.ts";

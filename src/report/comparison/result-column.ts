@@ -2,6 +2,7 @@
 
 import type { Judgement } from "../../assessment/judgement/judge.ts";
 import { type JudgedResult, REASONS } from "../../assessment/judgement/reasons.ts";
+import { resultWord } from "../data/service-states.ts";
 import type { ComparisonCell, ComparisonColumn } from "./types.ts";
 
 export interface CandidateResult {
@@ -27,13 +28,25 @@ export function resultColumn(
   results: readonly CandidateResult[],
   notes: readonly string[] = [],
 ): ComparisonColumn {
-  return { id: "objectives", title: "Objectives", cells: results.map(resultCell), notes, isResult: true };
+  const hasUndecided = results.some(({ result }) => result === "undecided");
+  return {
+    id: "objectives",
+    title: "Objectives",
+    cells: results.map(resultCell),
+    notes: [...notes, ...(hasUndecided ? [UNDECIDED_NOTE] : [])],
+    isResult: true,
+  };
 }
+
+const UNDECIDED_NOTE = `An objective that the runs do not decide is "${resultWord("undecided")}", and counts as missed.`;
 
 function resultCell({ result, isAtRisk, missedObjectives = 1 }: CandidateResult): ComparisonCell {
   if (result === "missed")
-    return { text: missedObjectives > 1 ? `${missedObjectives} missed` : "missed", isMiss: true };
-  if (result === "undecided") return { text: "not decided" };
+    return {
+      text: `${missedObjectives > 1 ? `${missedObjectives} ` : ""}${resultWord(result)}`,
+      isMiss: true,
+    };
+  if (result === "undecided") return { text: resultWord(result) };
   if (result === "untested") return { text: "not tested" };
-  return { text: isAtRisk ? "at risk" : "met" };
+  return { text: resultWord(isAtRisk ? "atRisk" : "met") };
 }

@@ -29,9 +29,9 @@ import { layoutsComparison } from "../comparison/layouts.ts";
 import { comparisonTexts, pageVerdictOf } from "../comparison/notes.ts";
 import type { ComparisonView } from "../comparison/types.ts";
 import type { LayoutsDetails } from "../experiment-details.ts";
-import { lastingText } from "../lasting-text.ts";
 import { failuresByInterest } from "../layout-failures.ts";
 import { hasStandIn, lossTexts, priceText, quorumText, storeName, timeParts, timeText } from "../layouts.ts";
+import { lastingText } from "../phrases/lasting.ts";
 import { rpoCell, yearlyCell } from "../recovery-text.ts";
 import { proseOf } from "../summary/prose.ts";
 import { summaryOf } from "../summary/summary.ts";
@@ -39,6 +39,7 @@ import { NO_VALUE } from "./chart-text.ts";
 import type { HeatCell, HeatMapData } from "./chart-types.ts";
 import type { Health, LargeNumber, ReportBase } from "./report.ts";
 import { type Breakdown, breakdownsOf } from "./run-breakdowns.ts";
+import { resultWord } from "./service-states.ts";
 
 export interface LayoutsReport extends ReportBase {
   readonly kind: "layouts";
@@ -150,7 +151,7 @@ function heatCell(cell: LayoutCell | undefined): HeatCell {
     ...(remark === undefined ? [] : [remark]),
     ...(isUnknown ? [`after ${amountText(outcome.rto.value, "s")}`] : []),
     ...(isMissed && health !== "down" ? ["misses an objective"] : []),
-    ...(outcome?.atRisk ? ["at risk"] : []),
+    ...(outcome?.atRisk ? [resultWord("atRisk")] : []),
     ...(pending > 0 ? [`${countText(pending, "pod")} Pending`] : []),
     ...(quorumText(outcome) === "" ? [] : [`quorum ${quorumText(outcome)}`]),
     ...(outcome && isScaledDown(outcome) ? [`capacity ${fractionText(carriedFraction(outcome) ?? 0)}`] : []),

@@ -14,11 +14,12 @@ import type { AnyChart, HeatCell, Limit } from "./chart-types.ts";
 import { limitOf } from "./estimate.ts";
 import type { LargeNumber } from "./report.ts";
 import { titleUnder } from "./run-failures.ts";
+import { resultWord } from "./service-states.ts";
 
 const OBJECTIVE_STATES = {
-  ok: "met",
-  degraded: "met, but missed in some runs",
-  down: "missed",
+  ok: resultWord("met"),
+  degraded: `${resultWord("atRisk")}: missed in some runs`,
+  down: resultWord("missed"),
   unknown: "not tested, or not set by you",
 } as const;
 

@@ -11,6 +11,7 @@ import { estimateOf, limitOf } from "./estimate.ts";
 import { objectiveSubject, verdictValueText } from "./objective-matrix.ts";
 import type { PlanFigures } from "./plan.ts";
 import type { Health, LargeNumber } from "./report.ts";
+import { resultWord } from "./service-states.ts";
 
 export function singlePoolFigures(plan: SinglePoolPlan): PlanFigures {
   const today = plan.priced.now[plan.report.pool] ?? 0;
@@ -92,7 +93,7 @@ function chartsOf(plan: SinglePoolPlan, today: number): AnyChart[] {
         xTitle: `nodes in ${pool}`,
         lines: [{ name: pool, isJoined: true, points }],
         limit: limitOf(objective, boundText(objective, unit)),
-        states: { ok: "met", degraded: "inconclusive", down: "missed" },
+        states: { ok: resultWord("met"), degraded: resultWord("undecided"), down: resultWord("missed") },
       },
     ];
   });

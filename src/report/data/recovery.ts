@@ -6,29 +6,29 @@ import { nameText, rangeText } from "../../base/words.ts";
 import { hasLostData } from "../../outages/data-losses.ts";
 import type { FailureOutcome, RecoveryRow, RecoveryTable } from "../../outages/types.ts";
 import { failureCount, failureGroups, worstStores } from "../failure-groups.ts";
-import { awaitsRepair } from "../lasting-text.ts";
+import { awaitsRepair } from "../phrases/lasting.ts";
 import {
   availabilityText,
   failingCell,
   hasNoValues,
   hiddenText,
   horizonText,
-  isMetSoFar,
+  isMetUnsearched,
   lostWritesCell,
   quorumCell,
-  RESULT_HEALTH,
   resultCell,
+  rowState,
   rtoCell,
   selectionSentences,
   stepsText,
   storeCell,
   storeNames,
-  UNSEARCHED_NOTE,
   yearlyCell,
   yearlySentences,
 } from "../recovery-text.ts";
 import { NO_VALUE } from "./chart-text.ts";
 import type { Health } from "./report.ts";
+import { resultHealth, UNSEARCHED_NOTE } from "./service-states.ts";
 
 export interface RecoveryData {
   /** The columns that follow the failure's name. The last one is the result. */
@@ -194,16 +194,16 @@ function etcdCell(outcome: FailureOutcome): RecoveryCell {
 
 /** A failure's line has its slowest Service. A bare "met" beside it would be wrong if only a faster one has an objective. */
 function otherServiceCell(row: RecoveryRow, outcome: FailureOutcome): RecoveryCell | undefined {
-  const deciding = row === outcome && row.result === "met" && !row.atRisk ? decidingRow(outcome) : undefined;
+  const deciding = row === outcome && rowState(row) === "met" ? decidingRow(outcome) : undefined;
   if (deciding === undefined || rtoCell(deciding) === rtoCell(row)) return undefined;
   return { text: `${resultCell(row)} for ${nameText(deciding.of)}`, health: "unknown" };
 }
 
 /** Meeting objectives that the user did not choose is no pass. */
 function objectivesCell(row: RecoveryRow, areAssumed: boolean): RecoveryCell {
-  if (row.atRisk && row.result !== "missed") return { text: resultCell(row), health: "degraded" };
-  if (row.result === "met" && areAssumed) return { text: "met (assumed)", health: "unknown" };
-  return { text: resultCell(row), health: row.isUndecided ? "unknown" : RESULT_HEALTH[row.result] };
+  const state = rowState(row);
+  if (state === "met" && areAssumed) return { text: "met (assumed)", health: "unknown" };
+  return { text: resultCell(row), health: resultHealth(state) };
 }
 
 function yearlyText(tables: readonly RecoveryTable[]): string {
@@ -223,7 +223,7 @@ function notesOf(rows: readonly RecoveryRow[]): string[] {
       "No recovery: the damaged data is not restored.",
     ],
     [rows.some(({ rto }) => rto?.outlastsRepair), "No recovery: the outage goes on after the repair."],
-    [rows.some(isMetSoFar), `${UNSEARCHED_NOTE}.`],
+    [rows.some(isMetUnsearched), UNSEARCHED_NOTE],
     [rows.some(({ wasDown }) => wasDown), "Was down: the Service was already down before the failure."],
     [rows.every(({ store }) => store === null), "There is no RPO, because the scenario describes no data."],
   ] as const;

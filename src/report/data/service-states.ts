@@ -1,7 +1,9 @@
 /**
  * The states of a cell in the table of services, and the three words in which every screen gives a result. The pages import
- * them, so this file imports nothing.
+ * them, so this file imports only types.
  */
+
+import type { Health } from "./report.ts";
 
 /**
  * From the worst to the best:
@@ -16,14 +18,20 @@
 export const CELL_STATES = ["missed", "undecided", "atRisk", "met", "unjudged"] as const;
 export type CellState = (typeof CELL_STATES)[number];
 
-const AT_RISK = { word: "at risk", mark: "?" };
+interface ResultLook {
+  readonly word: string;
+  readonly mark: string;
+  readonly health: Health;
+}
 
-const RESULTS: Readonly<Record<CellState, { readonly word: string; readonly mark: string }>> = {
-  missed: { word: "missed", mark: "✕" },
+const AT_RISK: ResultLook = { word: "at risk", mark: "?", health: "degraded" };
+
+const RESULTS: Readonly<Record<CellState, ResultLook>> = {
+  missed: { word: "missed", mark: "✕", health: "down" },
   undecided: AT_RISK,
   atRisk: AT_RISK,
-  met: { word: "met", mark: "" },
-  unjudged: { word: "", mark: "" },
+  met: { word: "met", mark: "", health: "ok" },
+  unjudged: { word: "", mark: "", health: "unknown" },
 };
 
 /** Returns "" for a value that is not judged. */
@@ -34,6 +42,11 @@ export function resultWord(state: CellState): string {
 /** Returns "" for a value that needs no attention. */
 export function resultMark(state: CellState): string {
   return RESULTS[state].mark;
+}
+
+/** Gives the colour on a page. */
+export function resultHealth(state: CellState): Health {
+  return RESULTS[state].health;
 }
 
 /** A lower number needs more attention. The states that need none have the same number. */

@@ -34,7 +34,7 @@ export interface ServiceTable {
   readonly opening: CellPosition | null;
   /** Set if the column of a lost node does not stand for every node. */
   readonly limit?: string;
-  /** Set if a cell is met without the whole search for worse placements. The table then needs `UNSEARCHED_NOTE`. */
+  /** Set if a cell or an objective is met without the whole search for worse placements. The table then needs `UNSEARCHED_NOTE`. */
   readonly isUnsearched?: true;
 }
 
@@ -83,6 +83,9 @@ export function serviceTableOf(input: ScenarioResults, summary: Summary, model: 
   const placed = rows.flatMap(({ values }, row) =>
     values.flatMap((value, column) => (value ? { value, position: { row, column } } : [])),
   );
+  const isUnsearched =
+    placed.some(({ value }) => value.isUnsearched) ||
+    summary.objectives.some((objective) => objective.status === "pass" && objective.isUnsearched);
   return {
     columns: columns.map(({ title }) => title),
     rows: rows.map(({ subject, values }) => ({
@@ -98,7 +101,7 @@ export function serviceTableOf(input: ScenarioResults, summary: Summary, model: 
     })),
     opening: openingOf(placed, named),
     ...(partial && { limit: `Only ${partial} failed, and the loss of another can be worse.` }),
-    ...(placed.some(({ value }) => value.isUnsearched) && { isUnsearched: true }),
+    ...(isUnsearched && { isUnsearched }),
   };
 }
 

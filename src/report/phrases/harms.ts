@@ -8,7 +8,7 @@ import { counted } from "../../base/text-table.ts";
 import { secondsText } from "../../base/units/duration-text.ts";
 import { listText, nameText } from "../../base/words.ts";
 import type { LastingOutage } from "../../outages/survivals.ts";
-import { repairClause } from "../lasting-text.ts";
+import { repairClause } from "./lasting.ts";
 
 /** Says how a harm misses the requirements. */
 export function harmText(harm: JudgedHarm): string {

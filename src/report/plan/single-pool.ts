@@ -14,6 +14,7 @@ import type { SummaryRow } from "../../experiments/statistics/summary.ts";
 import { estimateOf } from "../data/estimate.ts";
 import { byObjective, objectiveSubject, verdictValueText } from "../data/objective-matrix.ts";
 import type { Note } from "../data/report.ts";
+import { resultMark, resultWord } from "../data/service-states.ts";
 import { worstVerdict } from "../summary/objectives.ts";
 import { lowerCased } from "../summary/spread.ts";
 import type { PlanTable, SearchAnswer } from "./answer.ts";
@@ -43,7 +44,7 @@ export function singlePoolAnswer(plan: SinglePoolPlan): SearchAnswer {
     evaluations.some((one) => one.replay) && "* on another placement than those of these runs",
     grid.some(({ verdict }) => verdict.failure) && "Each value is that of the worst failure.",
     grid.some(({ isUndecided }) => isUndecided) &&
-      "? inconclusive: the 95 % confidence interval of the mean contains the target",
+      `${resultMark("undecided")} ${resultWord("undecided")}: the 95 % confidence interval of the mean contains the target`,
   ];
   return {
     sentences: [headlineOf(plan), ...(enough ? [costSentence(plan.priced, { [pool]: enough.count })] : [])],
@@ -144,12 +145,12 @@ function countTable(plan: SinglePoolPlan): Omit<PlanTable, "kept"> {
     labelColumns: 2,
     rows: evaluations.map(({ count, met, replay }, index) => [
       String(count),
-      `${met ? "met" : "MISSED"}${replay ? "*" : ""}${grid[index]?.some(({ isUndecided }) => isUndecided) ? "?" : ""}`,
+      `${resultWord(met ? "met" : "missed")}${replay ? "*" : ""}${grid[index]?.some(({ isUndecided }) => isUndecided) ? "?" : ""}`,
       String(plan.results.get(count)?.replications),
       ...(grid[index] ?? []).map(
         ({ verdict, isUndecided }) => `${isUndecided ? "? " : ""}${verdictValueText(verdict)}`,
       ),
-      ...(unmet.includes(true) ? [unmet[index] ? "not met" : "met"] : []),
+      ...(unmet.includes(true) ? [resultWord(unmet[index] ? "missed" : "met")] : []),
     ]),
   };
 }

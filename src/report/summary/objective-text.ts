@@ -11,7 +11,7 @@ import { sumOf } from "../../base/units/lists.ts";
 import { listText, nameText } from "../../base/words.ts";
 import { DATA_METRICS, ownRunCounts } from "../../experiments/runner/objectives.ts";
 import type { RepairOutlook } from "../../outages/types.ts";
-import { lastingText, repairClause } from "../lasting-text.ts";
+import { lastingText, repairClause } from "../phrases/lasting.ts";
 import { STATE_PHRASES } from "../state-text.ts";
 import { underText } from "./prose.ts";
 import { closeAmountText, metricPhrase, metricTitle } from "./spread.ts";

@@ -6,7 +6,7 @@ import { percentText } from "../../base/metrics/metric-text.ts";
 import { SECOND } from "../../base/units/time.ts";
 import { capitalised } from "../../base/words.ts";
 import type { RankedCause } from "../causes.ts";
-import { soFar } from "../recovery-text.ts";
+import { resultWord } from "../data/service-states.ts";
 import { affectedRunsText } from "../run-counts.ts";
 import type { RankedFact } from "./facts/table.ts";
 import type { Headline, ObjectiveResult, Summary } from "./types.ts";
@@ -22,18 +22,15 @@ export const STATUS_LABELS: Readonly<Record<VerdictStatus, string>> = {
 export function objectiveResultCell({
   status,
   isUndecided,
-  isSimplified,
   untested,
   atRisk,
-  isUnsearched,
   hasNoSubject,
 }: ObjectiveResult): string {
   if (hasNoSubject) return "does not apply";
-  if (isUndecided) return "not decided";
+  if (isUndecided) return resultWord("undecided");
   if (untested === "all") return "not tested";
-  if (atRisk) return "at risk";
-  if (isSimplified) return "met, in doubt";
-  return { pass: soFar("met", isUnsearched), warn: "warning", fail: "missed", none: "met (assumed)" }[status];
+  if (atRisk || status === "warn") return resultWord("atRisk");
+  return status === "none" ? "met (assumed)" : resultWord(status === "fail" ? "missed" : "met");
 }
 
 /** The first of the sentences becomes the headline. */

@@ -20,7 +20,6 @@ import {
 } from "../../outages/types.ts";
 import { consequenceClause } from "../doubt-text.ts";
 import { failureCount } from "../failure-groups.ts";
-import { isMetSoFar, soFar } from "../recovery-text.ts";
 import { uncoveredSentence } from "../uncovered-text.ts";
 import { OWN_CLUSTER } from "./challenge-text.ts";
 import type { ComparisonAnswer } from "./comparison.ts";
@@ -363,7 +362,7 @@ function countStatements(failures: readonly FailureOutcome[], noun: string): Sta
   const [total, met, missed] = [failureCount(failures), countOf("met"), countOf("missed") - undecided];
   if (failures.length < 2 || missed + undecided === 0) return [];
   if (missed === 0) return [{ text: `The runs are too short to decide ${undecided} of ${total} ${noun}s.` }];
-  const meet = soFar(met === 1 ? "meets its objectives" : "meet their objectives", failures.some(isMetSoFar));
+  const meet = met === 1 ? "meets its objectives" : "meet their objectives";
   const all = total === 2 ? "Both" : `All ${total}`;
   const what = failures.some((one) => one.missed.includes(REQUIREMENTS)) ? "a requirement" : "an objective";
   if (missed === total) return [{ text: `${all} ${noun}s miss ${what}.` }];

@@ -9,6 +9,7 @@ import {
   type RecoveryRow,
   type RecoveryTable,
 } from "../../outages/types.ts";
+import { UNSEARCHED_NOTE } from "../data/service-states.ts";
 import {
   type FailureGroup,
   failureCount,
@@ -21,7 +22,7 @@ import {
   hasNoValues,
   hiddenText,
   horizonText,
-  isMetSoFar,
+  isMetUnsearched,
   lostWritesCell,
   manualActionCell,
   NOT_MEASURED,
@@ -35,7 +36,6 @@ import {
   storeCell,
   storeNames,
   UNDAMAGED,
-  UNSEARCHED_NOTE,
   yearlyCell,
   yearlySentences,
 } from "../recovery-text.ts";
@@ -107,11 +107,13 @@ export function recoverySection(
   const hasRequirements = failures.some(({ bounded }) => bounded.includes(REQUIREMENTS));
   const result = hasObjectives || hasRequirements || failures.some(({ atRisk }) => atRisk) ? [RESULT] : [];
   const runs = failures.map(({ runs: all, sampledRuns = 0 }) => all - sampledRuns);
-  const isUnsearched = (failures.length > 1 ? failures : first.rows).some(isMetSoFar);
+  const isUnsearched =
+    (failures.length > 1 ? failures : first.rows).some(isMetUnsearched) ||
+    objectives.some((objective) => objective.status === "pass" && objective.isUnsearched);
   const hasEndedAtFail = objectives.some((objective) => objective.isUnsearched);
   const scope = [
     isUnsearched && result.length > 0
-      ? `${UNSEARCHED_NOTE}${hasEndedAtFail ? " (--fail-on-risk)" : ""}.`
+      ? `${UNSEARCHED_NOTE}${hasEndedAtFail ? " --fail-on-risk searches on." : ""}`
       : "",
     explanation.decides === undefined ? horizonText(failures) : "",
     failures.length > 1 ? "" : incident || `This is${whenText(first)}.`,

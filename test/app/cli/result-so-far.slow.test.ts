@@ -118,7 +118,7 @@ describe("a FAIL on another placement", () => {
       "before finishing other placements;",
     );
     expect(workspace.read("interrupted/recovery.csv")).toContain(",missed,");
-    expect(workspace.read("interrupted/report.html")).toMatch(/met so far/);
+    expect(workspace.read("interrupted/report.html")).toContain('"isUnsearched":true');
   });
 
   it("is followed by the histories with --fail-on-risk", async () => {

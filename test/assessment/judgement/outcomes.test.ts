@@ -21,7 +21,7 @@ import {
 } from "../../../src/outages/recovery-time.ts";
 import type { TrialFacts } from "../../../src/outages/trial-facts.ts";
 import { yearlyAvailability } from "../../../src/outages/yearly.ts";
-import { lastingText } from "../../../src/report/lasting-text.ts";
+import { lastingText } from "../../../src/report/phrases/lasting.ts";
 import {
   causeRow,
   conditionRow,
@@ -676,12 +676,7 @@ describe("an outage that lasts until the end of the run", () => {
 
   it.each<[string, string, number, OutageRun]>([
     ["no recovery", "the repair has settled", 800, runOf({ ...LASTING, ...repairedAt(200) }, withoutQuorum)],
-    [
-      "no recovery",
-      "pods wait for each other after the repair",
-      900,
-      runOf({ ...LASTING, ...repairedAt(200) }, stuck),
-    ],
+    ["no recovery", "an ordered start is stuck", 900, runOf({ ...LASTING, ...repairedAt(200) }, stuck)],
     [
       "until repair",
       "the repair has not settled",

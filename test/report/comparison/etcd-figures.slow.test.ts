@@ -110,7 +110,7 @@ function checkScreen(
     const metric = METRICS[title];
     return (
       metric &&
-      joined([missesOf(name).some((miss) => miss.metric === metric) ? "! " : "", meanOf(name, metric)])
+      joined([missesOf(name).some((miss) => miss.metric === metric) ? "✕ " : "", meanOf(name, metric)])
     );
   });
   audit.require(

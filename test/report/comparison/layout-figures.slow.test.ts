@@ -195,7 +195,7 @@ const SHORTFALLS = {
 function worstOf(rows: readonly CsvRow[]): Expected {
   const having = (rtoCourse: string): CsvRow[] => where(rows, { rtoCourse });
   const longest = (course: string): number => Math.max(...numbersOf(having(course), "rtoSeconds"));
-  const mark = rows.some((row) => row.missedObjectives) ? "! " : "";
+  const mark = rows.some((row) => row.missedObjectives) ? "✕ " : "";
   const [slowest] = having("recovers").filter((row) => Number(row.rtoSeconds) === longest("recovers"));
   const time =
     having("untilRepair").length > 0

@@ -8,7 +8,7 @@ import type { FailureOutcome, RecoveryTable, RecoveryTime } from "../../../outag
 import type { RankedCause } from "../../causes.ts";
 import type { Health, LargeNumber } from "../../data/report.ts";
 import type { StageGroup } from "../../data/timeline-types.ts";
-import { lastingText } from "../../lasting-text.ts";
+import { lastingText } from "../../phrases/lasting.ts";
 import type { Selection } from "../../playback/selection.ts";
 import type { ExplainedState } from "../../states.ts";
 import { type PolicyResults, runValueText } from "../spread.ts";

@@ -1,4 +1,5 @@
 /** The study beside other layouts, on paper. All comparisons share one table, in which the study has one row. */
+import { resultWord } from "../../data/service-states.ts";
 import type { Alternative, PrintedRun } from "../../print/dossier.ts";
 import type { LayoutRow } from "../../print/layouts.ts";
 import { Prose } from "../common/prose.tsx";
@@ -10,9 +11,9 @@ interface LayoutsProps {
 }
 
 const RESULTS: Readonly<Record<PrintedRun["verdict"]["status"], string>> = {
-  pass: "met",
-  warn: "with reservations",
-  fail: "not met",
+  pass: resultWord("met"),
+  warn: resultWord("atRisk"),
+  fail: resultWord("missed"),
   none: "not judged",
 };
 

@@ -1,15 +1,6 @@
-/** How each state of a cell is shown. A mark and words accompany the colour of a cell that needs attention. */
-import type { Health } from "../../data/report.ts";
+/** The words around the table of services, on the screen and on paper. */
 import { type CellState, resultMark, resultWord } from "../../data/service-states.ts";
 import type { ServiceCell, ServiceTableRow } from "../../data/service-table.ts";
-
-export const CELL_HEALTH: Readonly<Record<CellState, Health>> = {
-  missed: "down",
-  undecided: "degraded",
-  atRisk: "degraded",
-  met: "ok",
-  unjudged: "unknown",
-};
 
 /** Returns one state for each mark that the cells have, the worst first. */
 export function keyStates(rows: readonly ServiceTableRow[]): CellState[] {

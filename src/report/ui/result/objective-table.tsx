@@ -31,7 +31,7 @@ export function ObjectiveTable({ label, objectives, limit }: ObjectiveTableProps
             title: "Result",
             cell: ({ status, result, spare }) => (
               <>
-                <Badge health={result.endsWith("so far") ? "unknown" : STATUS_HEALTH[status]}>{result}</Badge>
+                <Badge health={STATUS_HEALTH[status]}>{result}</Badge>
                 {spare && <span class="muted"> {spare}</span>}
               </>
             ),

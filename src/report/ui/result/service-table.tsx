@@ -2,10 +2,10 @@
 import "./service-table.css";
 import { useState } from "preact/hooks";
 import { countText } from "../../../base/words.ts";
-import { resultMark, resultWord, UNSEARCHED_NOTE } from "../../data/service-states.ts";
+import { resultHealth, resultMark, resultWord, UNSEARCHED_NOTE } from "../../data/service-states.ts";
 import type { CellPosition, ServiceTable, ServiceTableRow } from "../../data/service-table.ts";
 import { Prose } from "../common/prose.tsx";
-import { CELL_HEALTH, keyStates, objectivesText, resultText, rowTitle } from "./cell-looks.ts";
+import { keyStates, objectivesText, resultText, rowTitle } from "./cell-looks.ts";
 import { firstRows } from "./first-rows.ts";
 
 interface ServiceGridProps {
@@ -69,7 +69,7 @@ export function ServiceGrid({ table, selected, onSelect }: ServiceGridProps) {
                       <button
                         type="button"
                         data-state={cell.state}
-                        data-health={CELL_HEALTH[cell.state]}
+                        data-health={resultHealth(cell.state)}
                         aria-label={`${rowTitle(one)}, ${columns[column]}: ${cell.text}, ${resultText(cell)}`}
                         aria-pressed={selected?.row === row && selected.column === column}
                         tabIndex={tabStop.row === row && tabStop.column === column ? 0 : -1}
@@ -115,7 +115,7 @@ function Key({ rows, limit, isUnsearched }: ServiceTable) {
         The worst of all runs. {limit} {isUnsearched && UNSEARCHED_NOTE} Select a value to see its run.
       </span>
       {keyStates(rows).map((state) => (
-        <span key={state} data-state={state} data-health={CELL_HEALTH[state]}>
+        <span key={state} data-state={state} data-health={resultHealth(state)}>
           <i aria-hidden="true">{resultMark(state)}</i> {resultWord(state)}
         </span>
       ))}

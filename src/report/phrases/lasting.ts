@@ -1,7 +1,7 @@
 /** Words an outage that does not end by itself. It lasts "until repair" only if the repair can end it. */
 
-import { infiniteText, untilRepairText } from "../base/metrics/run-values.ts";
-import { isBeyondRepair, type RecoveryRow, type RepairOutlook } from "../outages/types.ts";
+import { infiniteText, untilRepairText } from "../../base/metrics/run-values.ts";
+import { isBeyondRepair, type RecoveryRow, type RepairOutlook } from "../../outages/types.ts";
 
 /** Stands in for the length of the outage. */
 export function lastingText(outage: RepairOutlook | null | undefined): string {
