@@ -250,6 +250,7 @@ export function trialFacts(fields: Partial<TrialFacts> = {}): TrialFacts {
     horizonUs: seconds(1200),
     warmUpUs: 0,
     hasEtcd: false,
+    entryServices: [],
     simplifications: NO_SIMPLIFICATIONS,
     ...fields,
   };

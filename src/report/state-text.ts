@@ -4,6 +4,7 @@ import type { ClusterState, RunState, StateName, StateReplicas } from "../base/m
 import { counted } from "../base/text-table.ts";
 import { formatDuration } from "../base/units/time.ts";
 import { listText, nameText } from "../base/words.ts";
+import type { PlacementHistory } from "../outages/placement-kinds.ts";
 
 export const STATE_PHRASES: Readonly<Record<StateName, string>> = {
   peak: "at the peak of the traffic",
@@ -33,10 +34,35 @@ export function stateClause({ name, atUs, replicas, jobs }: ClusterState, subjec
   return details.length === 0 ? STATE_PHRASES[name] : `${STATE_PHRASES[name]} (${details.join(", ")})`;
 }
 
-/** For example `Also tried at the peak of the traffic and at the lowest scale.` Returns "" if there was no other state. */
-export function triedStatesText(states: readonly ClusterState[] = []): string {
-  const phrases = new Set(states.map(({ name }) => STATE_PHRASES[name]));
-  return phrases.size === 0 ? "" : `Also tried ${listText([...phrases])}.`;
+const HISTORY_NOUNS: Readonly<Record<PlacementHistory, readonly string[]>> = {
+  new: [],
+  upgrade: ["upgrades"],
+  rollout: ["rollouts"],
+  daemonUpdate: ["rollouts"],
+  scaleDown: ["scaling"],
+  nodeLoss: ["failures"],
+  centreLoss: ["failures"],
+  siteLoss: ["failures"],
+  several: [],
+};
+
+interface Tried {
+  readonly samples?: number | undefined;
+  readonly histories?: readonly PlacementHistory[] | undefined;
+  readonly states?: readonly ClusterState[] | undefined;
+}
+
+/** For example `Also tried on other placements, and at the peak of the traffic.` Returns "" if nothing else was tried. */
+export function triedText({ samples, histories = [], states = [] }: Tried): string {
+  const events = [...new Set(histories.flatMap((history) => HISTORY_NOUNS[history]))];
+  const phrases = [
+    ...(samples ? ["on other placements"] : []),
+    ...(events.length > 0 ? [`after ${listText(events, events.length)}`] : []),
+    ...new Set(states.map(({ name }) => STATE_PHRASES[name])),
+  ];
+  const last = phrases.pop();
+  if (last === undefined) return "";
+  return `Also tried ${phrases.length > 0 ? `${phrases.join(", ")}, and ` : ""}${last}.`;
 }
 
 /** Says how a run of the challenge differs from the scenario's own, as in `on a sampled placement`. */

@@ -16,24 +16,38 @@ import type { Summary } from "./summary/types.ts";
 /** From this use of the CPU requests on, a reader would take the figure for an overload. */
 const LOOKS_OVERLOADED = 0.9;
 
-/** Says whether the survivors of the covered failures carry the load, and whether their nodes are too few. */
-export function loadSentences({ recovery }: Pick<Summary, "recovery">): string[] {
-  const failures = recovery?.failures.filter(({ isUncovered }) => !isUncovered) ?? [];
-  const when = (outcome: FailureOutcome): string =>
-    recovery?.failures.length === 1 ? "" : whenText(outcome);
+type WithRecovery = Pick<Summary, "recovery">;
+
+/** Says whether the survivors of the covered failures carry the load. It is "" without a load model. */
+export function loadSentence({ recovery }: WithRecovery): string {
+  const { failures, when } = coveredFailures(recovery);
+  return carriedSentence(failures, when, failures.length === recovery?.failures.length) ?? "";
+}
+
+/** Says that the nodes which survive a covered failure are too few, or is "". */
+export function shortageSentence({ recovery }: WithRecovery): string {
+  const { failures, when } = coveredFailures(recovery);
   const fractionOf = ({ carriedLoad }: FailureOutcome): number =>
     carriedLoad?.bottleneck ? carriedLoad.fraction : 1;
   const [least] = failures
     .filter((outcome) => fractionOf(outcome) > 0 && fractionOf(outcome) < CAPACITY_MIN)
     .sort((a, b) => fractionOf(a) - fractionOf(b));
   const shortage = least?.carriedLoad && shortageText(least.carriedLoad);
+  if (least && shortage) return `${capitalised(shortage)}${when(least)}.`;
   const unlucky = failures.find((outcome) => unseenPending(outcome).length > 0);
-  return [
-    carriedSentence(failures, when, failures.length === recovery?.failures.length),
-    least && shortage
-      ? `${capitalised(shortage)}${when(least)}.`
-      : unlucky && pendingSentence(unlucky, when(unlucky)),
-  ].filter((text) => text !== undefined);
+  return unlucky ? pendingSentence(unlucky, when(unlucky)) : "";
+}
+
+export function loadSentences(summary: WithRecovery): string[] {
+  return [loadSentence(summary), shortageSentence(summary)].filter((text) => text !== "");
+}
+
+/** `when` names a failure, unless it is the only one. */
+function coveredFailures(recovery: Summary["recovery"]) {
+  return {
+    failures: recovery?.failures.filter(({ isUncovered }) => !isUncovered) ?? [],
+    when: (outcome: FailureOutcome): string => (recovery?.failures.length === 1 ? "" : whenText(outcome)),
+  };
 }
 
 function carriedSentence(

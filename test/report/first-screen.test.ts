@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { measurement } from "../../src/base/metrics/metric-table.ts";
 import { summaryOf } from "../../src/report/summary/summary.ts";
+import { recoveryLines } from "../../src/report/terminal/recovery.ts";
 import { FIRST_SCREEN_LINES } from "../../src/report/terminal/screen.ts";
+import { plainText } from "../../src/report/terminal/styles.ts";
 import { resultOf, rto, specOf } from "../assessment/challenge/support.ts";
 import { app } from "../outages/company.ts";
 import { inputOf, runOf, screenOf } from "./hand-made-runs.ts";
@@ -10,31 +12,23 @@ const RUN = runOf(0, [{ name: "web", seconds: 30 }]);
 
 function screenWith(bounds: readonly number[], run = RUN): string {
   const objectives = bounds.map((atMost) => ({ metric: "rto", of: "statefulset/shop/web", atMost }));
-  return screenOf(summaryOf(inputOf([run], objectives))).join("\n");
+  const input = inputOf([run], objectives);
+  return screenOf(summaryOf(input), input).join("\n");
 }
 
 describe("the first screen of a study", () => {
-  it("has a row for each objective, between the verdict and the failures", () => {
-    const [, objectives, failures] = screenWith([60, 10]).split("\n\n");
-    expect(objectives?.split("\n")).toEqual([
-      "OBJECTIVE              REACHED  RESULT",
-      "RTO of shop/web ≤ 10s  30s      missed",
-      "RTO of shop/web ≤ 1m   30s      met",
-    ]);
-    expect(failures).toMatch(/^SERVICE/);
-  });
-
-  it("does not repeat the only objective, and counts the rows that do not fit", () => {
-    expect(screenWith([10])).not.toContain("OBJECTIVE");
-    const run = runOf(
-      0,
-      ["web", ..."abcdefghijklmnopqrst"].map((name) => ({ name, seconds: 30, low: 0.5 })),
+  it("has the table of services with the strictest bound, and then only the objectives that it does not show", () => {
+    const input = inputOf(
+      [RUN],
+      [
+        { metric: "rto", of: "statefulset/shop/web", atMost: 10 },
+        { metric: "availability", of: "service/shop/web", atLeast: 0.5 },
+      ],
     );
-    const screen = screenWith(
-      Array.from({ length: 20 }, (_, index) => 10 * (index + 1)),
-      run,
-    );
-    expect(screen).toMatch(/… and \d+ more objectives: met.*… and \d+ more Services/s);
+    const screen = screenOf(summaryOf(input), input).join("\n");
+    expect(screen).toMatch(/^shop\/web +RTO 10s +30s ✕$/m);
+    expect(screen).toMatch(/^Success rate of shop\/web ≥ 50 % .* met$/m);
+    expect(screen).not.toContain("≤ 10s");
     expect(screen.split("\n").length).toBeLessThanOrEqual(FIRST_SCREEN_LINES);
   });
 
@@ -57,7 +51,8 @@ describe("the first screen of a study", () => {
       conditions: [{ ...lasting, fromUs: 60e6, untilUs: null, amount: 0.3 }],
     });
     expect(summaryOf(inputOf([run])).recovery?.failures[0]?.failing).toBe(0.3);
-    expect(screenWith([], run)).toMatch(/shop\/web +80 %/);
+    const summary = summaryOf(inputOf([run]));
+    expect(recoveryLines(summary.recovery, summary, 80).map(plainText).join("\n")).toMatch(/shop\/web +80 %/);
   });
 });
 

@@ -10,12 +10,15 @@ import { policyRankings } from "../../src/experiments/results/rankings.ts";
 import { evaluateObjectives } from "../../src/experiments/runner/objectives.ts";
 import { summarise } from "../../src/experiments/statistics/summary.ts";
 import { policyComparison } from "../../src/report/comparison/policies.ts";
+import { serviceTableOf } from "../../src/report/data/service-table.ts";
 import type { Summary } from "../../src/report/summary/types.ts";
 import { comparisonLines } from "../../src/report/terminal/comparison.ts";
 import { firstScreenLines } from "../../src/report/terminal/first-screen.ts";
 import { plainText } from "../../src/report/terminal/styles.ts";
 import type { Objective } from "../../src/scenario/objectives.ts";
+import { compiledOf } from "../cluster/scenarios.ts";
 import { QUIET_RUN, trialFacts } from "../hand-made.ts";
+import { nodePool } from "../small-scenario.ts";
 
 export type Run = ScenarioResults["runs"][number];
 
@@ -105,8 +108,22 @@ export function inputOf(
   };
 }
 
-/** The first screen in a terminal of 80 columns, without the files. */
-export function screenOf(summary: Summary): string[] {
+/** The table of services asks a model only for calls, nodes and the targets of failures. */
+const { model: ONE_NODE } = compiledOf(
+  JSON.stringify({
+    apiVersion: "seatrial.dev/v1alpha1",
+    kind: "Scenario",
+    metadata: { name: "shop" },
+    spec: {
+      horizon: "20m",
+      controlPlane: { managed: true },
+      topology: { sites: [{ name: "city", centres: [{ name: "a", nodePools: [nodePool("app", 1)] }] }] },
+    },
+  }),
+);
+
+/** The first screen in a terminal of 80 columns, without the files. It has the table of services if it gets the `input`. */
+export function screenOf(summary: Summary, input?: ScenarioResults): string[] {
   const layout = { width: 80, folder: "results" };
   const lines = summary.choice
     ? comparisonLines(policyComparison(summary, { nodes: 6, zones: 1, zoneTerm: "zone" }, layout), {
@@ -114,7 +131,12 @@ export function screenOf(summary: Summary): string[] {
         files: [],
         showAll: false,
       })
-    : firstScreenLines(summary, layout, { incomplete: [], isolation: [], files: [] });
+    : firstScreenLines(summary, layout, {
+        serviceTable: input ? serviceTableOf(input, summary, ONE_NODE) : null,
+        incomplete: [],
+        isolation: [],
+        files: [],
+      });
   return lines.map(plainText);
 }
 

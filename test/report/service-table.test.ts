@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import { present } from "../../src/base/assert.ts";
+import { firstRows } from "../../src/report/data/first-rows.ts";
 import { boundsOf } from "../../src/report/data/service-table.ts";
-import { firstRows } from "../../src/report/ui/result/first-rows.ts";
 import { runReportIn, serviceTableProblems } from "../answers/harness/service-table.ts";
 import { Workspace } from "../app/cli/harness.ts";
 import { nodePool, serviceOf, sizedWorkload, workloadOf } from "../small-scenario.ts";
@@ -55,8 +55,10 @@ async function reportWith(name: string, fields: object, flags: readonly string[]
 
 describe("the table of services", () => {
   it("keeps the order of the rows, and folds away those that need no attention", () => {
-    const rows = (["met", "met", "missed", "unjudged", "atRisk"] as const).map((state) => ({
-      cells: [{ state }],
+    const rows = (["met", "met", "missed", "unjudged", "atRisk"] as const).map((state, rank) => ({
+      kind: "service" as const,
+      isEntry: false,
+      cells: [{ state, rank }],
     }));
     expect(firstRows(rows, 3, 4)).toEqual([0, 2, 3, 4]);
   });

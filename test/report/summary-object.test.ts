@@ -23,7 +23,7 @@ function screenOf(input: ScenarioResults): string[] {
     input,
     ({ replication }) => `seatrial run shop.yaml --replication ${replication}`,
   );
-  return firstScreenOf(summary);
+  return firstScreenOf(summary, input);
 }
 
 /** Gives each run the failure whose turn it is. */
@@ -38,7 +38,7 @@ function inTurn(runs: readonly Run[], separateFailures: readonly string[]): Scen
 describe("the summary of one policy", () => {
   it("starts with the worst run, and says what decides a bound that only the mean meets", () => {
     const screen = screenOf(inputOf(SOMETIMES_DOWN, [RTO])).join("\n");
-    expect(screen).toMatch(/^WARN .* 3m 10s .* 2 of 5 runs.*^shop\/cart +100 % +6m 27s .*over: worst/ms);
+    expect(screen).toMatch(/^WARN .* 3m 10s .* 2 of 5 runs.*^shop\/cart +RTO 4m +6m 27s \?$.*over: worst/ms);
     expect(screen).toMatchSnapshot();
   });
 
@@ -75,10 +75,10 @@ describe("the summary of one policy", () => {
   });
 
   it("keeps a store's RPO in a table that has no room for all Services", () => {
-    const outages = Array.from({ length: 14 }, (_, index) => ({ name: `web-${index}`, seconds: 300 }));
+    const outages = Array.from({ length: 24 }, (_, index) => ({ name: `web-${index}`, seconds: 300 }));
     const run = runOf(0, outages);
     const screen = screenOf(inputOf([{ ...run, metrics: [...run.metrics, ...LOST_WRITES] }], [RTO]));
-    expect(screen).toContainEqual(expect.stringContaining("more Services"));
+    expect(screen).toContainEqual(expect.stringContaining("more rows"));
     expect(screen).toContainEqual(expect.stringMatching(/^shop\/db .* 2s /));
   });
 
@@ -143,16 +143,13 @@ describe("the summary of one policy", () => {
     expect(verdict.detail).toMatchSnapshot();
   });
 
-  it("groups many failures by how they end, so that the worst do not hide the others", () => {
+  it("gives many failures of one kind one column, with the worst of their values", () => {
     const names = Array.from({ length: 60 }, (_, index) => `failure-${index}`);
     const runs = names.map((_, index) =>
       runOf(index, [{ name: "db", seconds: index < 50 ? 900 : index, isLasting: index < 50 }]),
     );
-    const rows = screenOf(inTurn(runs, names)).filter((line) => line.startsWith("other failures"));
-    expect(rows.map((row) => row.split(/ {2,}/))).toEqual([
-      ["other failures (50)", "100 %", "unknown after 15m"],
-      ["other failures (10)", "100 %", "59s"],
-    ]);
+    const rows = screenOf(inTurn(runs, names)).filter((line) => line.startsWith("shop/db  "));
+    expect(rows.map((row) => row.split(/ {2,}/))).toEqual([["shop/db", "RTO", "unknown after 15m"]]);
   });
 
   it("names the store of each RPO, prefers the one with an objective, and does not count a cache", () => {
@@ -171,12 +168,11 @@ describe("the summary of one policy", () => {
     const screen = screenOf(input);
     expect(screen[0]).toMatch(/^FAIL .*shop\/pg.* 5s .*loss-1/);
     expect(screen.slice(0, 2)).toMatchSnapshot();
-    expect(screen.slice(2, 7)).toEqual([
-      "",
-      "FAILURE  REQUESTS FAILING  RTO of shop/web  RPO of pg  RESULT",
-      "loss-1              100 %              10s         5s  RPO missed",
-      "loss-0              100 %              10s         0s  RPO met",
-      "",
+    expect(screen.slice(3, 7)).toEqual([
+      "SERVICE     OBJECTIVE   loss-1  loss-0",
+      "shop/web    RTO –        10s ?   10s ?",
+      "shop/pg     RPO 0s        5s ✕    0s",
+      "shop/redis  RPO, cache    9s      9s",
     ]);
     expect(screen.filter((line) => line.startsWith("Cause"))).toEqual([expect.stringContaining("shop/pg")]);
   });
@@ -244,8 +240,8 @@ describe("the summary of one policy", () => {
       );
       return screenOf(inputOf(inTurn(runs, separateFailures).runs, [RTO], { separateFailures })).join("\n");
     };
-    expect(screenAfter(20)).toMatch(/^FAIL .*too short to decide 1 of 2 failures.*20s +at risk.*--horizon/s);
-    expect(screenAfter(300)).toMatch(/unknown after 5m +RTO missed/);
+    expect(screenAfter(20)).toMatch(/^FAIL .*too short to decide 1 of 2 failures.*20s \?.*--horizon/s);
+    expect(screenAfter(300)).toMatch(/unknown after 5m ✕/);
   });
 
   it("opens by saying that all objectives are met if several failures have only a warning", () => {
@@ -274,10 +270,7 @@ describe("the summary of one policy", () => {
       ["link", 310],
       ["node", 12],
     ]);
-    expect(screenOf(input).filter((line) => /^(?:link|node) /.test(line))).toEqual([
-      "link                 10 %          5m 20s",
-      "node                100 %             14s",
-    ]);
+    expect(screenOf(input).join("\n")).toMatch(/ link +node\nshop\/db +RTO +5m 20s +14s$/m);
   });
 
   it("calls a Service down only if no request succeeded until it recovered", () => {
@@ -410,8 +403,8 @@ describe("the summary of one policy", () => {
     expect(screen.length).toBeLessThanOrEqual(40);
     expect(screen.filter((line) => line.length > 80)).toEqual([]);
     // The mean RTO is 221s for the first Service, so 40 exceed 240s.
-    const shown = screen.filter((line) => line.endsWith("RTO missed")).length;
-    expect(screen.join(" ")).toContain(`${60 - shown} more Services: ${40 - shown} missed`);
+    const shown = screen.filter((line) => line.endsWith("✕")).length;
+    expect(screen.join(" ")).toContain(`${60 - shown} more rows: ${40 - shown} missed`);
     expect(screen.filter((line) => line.includes("is waiting for")).length).toBeLessThanOrEqual(1);
   });
 });

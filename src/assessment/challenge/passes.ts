@@ -13,6 +13,7 @@ import { range } from "d3-array";
 import { clustersOf } from "../../cluster/model/clusters.ts";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.ts";
 import { concurrently } from "../../experiments/runner/concurrency.ts";
+import type { PlacementHistory } from "../../outages/placement-kinds.ts";
 import type { SampledPlacement } from "../../placement/sampling/samples.ts";
 import { reaches } from "../depth.ts";
 import { areOwnRunsJudged, type OwnRunBaseline, type OwnRunBaselines } from "./baselines.ts";
@@ -26,6 +27,8 @@ import type { FailureTrials, TrialResult } from "./trials.ts";
 
 export interface PassResults extends Pick<ScreenedSamples, "repairs"> {
   readonly sampleCount: number;
+  /** The events after which placements were sampled. */
+  readonly histories: readonly PlacementHistory[];
   readonly simulated: readonly PlacementTrial[];
   readonly untried: readonly UntriedSuspect[];
 }
@@ -36,7 +39,13 @@ export interface FirstPass {
   afterHistory(): Promise<PassResults>;
 }
 
-export const NO_PASS: PassResults = { sampleCount: 0, simulated: [], untried: [], repairs: [] };
+export const NO_PASS: PassResults = {
+  sampleCount: 0,
+  histories: [],
+  simulated: [],
+  untried: [],
+  repairs: [],
+};
 
 export interface FirstPassObserver {
   /** Gets each trial as it ends. */
@@ -89,7 +98,7 @@ export async function makeFirstPass(
   const offered = triesOwn ? [...ofNewClusters, ...ownPlacements] : ofNewClusters;
   const found = await runPass(searches, offered, { ...run, pass: "inNewCluster", observer });
   return {
-    inNewCluster: { ...found, sampleCount: ofNewClusters.length, repairs: [] },
+    inNewCluster: { ...found, sampleCount: ofNewClusters.length, histories: [], repairs: [] },
     afterHistory: async () => {
       if (!hasSecondPass) return NO_PASS;
       const { samples, repairs } = takesBothAtOnce ? first : await take(await wanted("afterHistory"));
@@ -97,6 +106,7 @@ export async function makeFirstPass(
       return {
         ...(await runPass(searches, aged, { ...run, pass: "afterHistory" })),
         sampleCount: aged.length,
+        histories: [...new Set(aged.map(({ history }) => history))],
         repairs,
       };
     },

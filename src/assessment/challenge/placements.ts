@@ -36,7 +36,13 @@ import { type FailureFamily, failureFamilies } from "./failure-families.ts";
 import { withFirstFixes } from "./first-fix.ts";
 import type { KeptSamples } from "./kept-samples.ts";
 import { type FirstPass, looksForFailFirst, makeFirstPass, NO_PASS, type PassResults } from "./passes.ts";
-import type { Challenge, PlacementFindings, Risk, Unrestored } from "./risks.ts";
+import {
+  type Challenge,
+  distinctHistories,
+  type PlacementFindings,
+  type Risk,
+  type Unrestored,
+} from "./risks.ts";
 import { stepFamilies } from "./step-families.ts";
 import type { TrialUse } from "./trial-simulator.ts";
 import { FailureTrials, type TrialOptions, trialUseFor } from "./trials.ts";
@@ -192,6 +198,7 @@ async function finishSearch(
   const leftOut = missed.length > 0 && { missed: missed.map((objective) => objective ?? REQUIREMENTS) };
   const findings: PlacementFindings = {
     samples: sumOf(byStartTime, ({ sampleCount }) => sampleCount),
+    ...distinctHistories(byStartTime),
     simulations: sumOf(byStartTime, ({ trials }) => trials.simulations),
     risks: mergedRisks(byStartTime.flatMap(({ risks }) => risks.map(({ risk }) => risk))),
     untried: byStartTime.flatMap((search) => untriedPlacements(files, search, witnessFiles)),
@@ -204,6 +211,7 @@ async function finishSearch(
 /** The trials on new clusters precede those after a history. */
 function joinedPasses(first: PassResults, second: PassResults): PassResults {
   return {
+    histories: [...first.histories, ...second.histories],
     sampleCount: first.sampleCount + second.sampleCount,
     repairs: second.repairs,
     simulated: [...first.simulated, ...second.simulated],

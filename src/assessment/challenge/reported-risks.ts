@@ -15,17 +15,19 @@ export interface ReportedUntried extends Omit<UntriedPlacement, "witness"> {
   readonly witness?: WitnessFile;
 }
 
-export interface ReportedFindings extends Pick<PlacementFindings, "samples" | "simulations" | "states"> {
+export interface ReportedFindings
+  extends Pick<PlacementFindings, "samples" | "histories" | "simulations" | "states"> {
   readonly untried: readonly ReportedUntried[];
   readonly risks: readonly ReportedRisk[];
   readonly doubts?: readonly ReportedDoubt[];
 }
 
 export function reportedFindings(findings: PlacementFindings): ReportedFindings {
-  const { samples, simulations, risks, untried, deciding = [], states = [] } = findings;
+  const { samples, histories, simulations, risks, untried, deciding = [], states = [] } = findings;
   const doubts = deciding.length > 0 && { doubts: deciding.map(reportedDoubt) };
   return {
     samples,
+    ...(histories && { histories }),
     simulations,
     risks: risks.map(reportedRisk),
     untried: untried.map(reportedUntried),

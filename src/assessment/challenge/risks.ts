@@ -126,6 +126,8 @@ export interface RiskFix {
 export interface PlacementFindings extends DoubtFindings {
   /** The number of sampled placements. */
   readonly samples: number;
+  /** The events after which placements were sampled. It is absent if there were none. */
+  readonly histories?: readonly PlacementHistory[];
   /** The number of runs on those placements and of their witnesses, without those under the worse readings of doubts. */
   readonly simulations: number;
   readonly risks: readonly Risk[];
@@ -139,6 +141,14 @@ export interface PlacementFindings extends DoubtFindings {
   readonly stateLoads?: readonly StateLoad[];
   /** The policies that were searched. */
   readonly searches: readonly RiskSearch[];
+}
+
+/** Joins the histories of several searches. */
+export function distinctHistories(
+  searches: readonly Pick<PlacementFindings, "histories">[],
+): Pick<PlacementFindings, "histories"> {
+  const histories = [...new Set(searches.flatMap((search) => search.histories ?? []))];
+  return histories.length > 0 ? { histories } : {};
 }
 
 /** `witness` is the scenario that starts on `placement`. Both are absent if the placement is unknown. */

@@ -5,7 +5,7 @@
 
 import { sumOf } from "../../base/units/lists.ts";
 import type { ChallengeRecord } from "../challenge/challenge.ts";
-import type { PlacementFindings, WitnessFile } from "../challenge/risks.ts";
+import { distinctHistories, type PlacementFindings, type WitnessFile } from "../challenge/risks.ts";
 import { distinctUnrestored } from "../challenge/unrestored.ts";
 import { WITNESS_FOLDER, withDistinctFile } from "../challenge/witness.ts";
 
@@ -33,6 +33,7 @@ export function joinedFindings(parts: readonly PlacementFindings[]): PlacementFi
     withWitnessFile(finding, (file) => withDistinctFile(file, takenFiles));
   return {
     samples: sumOf(parts, ({ samples }) => samples),
+    ...distinctHistories(parts),
     simulations: sumOf(parts, ({ simulations }) => simulations),
     risks: parts.flatMap(({ risks }) => risks).map(withOwnFile),
     settled: parts.flatMap(({ settled = [] }) => settled),

@@ -11,6 +11,7 @@ import type { PlaceholderValue } from "../print/placeholders.ts";
 import { assumedSentences } from "../summary/closing-text.ts";
 import { decidingCauses, objectiveResultCell } from "../summary/prose.ts";
 import type { ObjectiveResult, Summary } from "../summary/types.ts";
+import { loadSentences } from "../survivor-text.ts";
 import type { Chart } from "./chart-types.ts";
 import { type Course, coursesOf, stageCourses } from "./run-courses.ts";
 import type { FailureResults } from "./run-failures.ts";
@@ -89,6 +90,7 @@ export function briefOf(
     detail: [
       ...summary.opening.sentences.slice(1),
       ...(summary.unchallenged === undefined ? [] : [summary.unchallenged]),
+      ...loadSentences(summary),
       ...assumedSentences({ ...summary, assumptions: [] }, 0),
     ].join(" "),
     caveats: [

@@ -13,6 +13,7 @@ import type { VerdictStatus } from "../../assessment/label.ts";
 import type { ScenarioResults } from "../../assessment/scenario-results.ts";
 import { present } from "../../base/assert.ts";
 import { FAILURE_CLASSES, type FailureClass } from "../../base/failures/failure-selectors.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
 import { capitalised } from "../../base/words.ts";
 import type { Model } from "../../cluster/model/model.ts";
 import type { FailureOutcome } from "../../outages/types.ts";
@@ -28,7 +29,9 @@ import { type TableSubject, tableSubjects } from "./service-subjects.ts";
 export interface ServiceTable {
   /** The titles of the kinds of failure, the smallest loss first. */
   readonly columns: readonly string[];
-  /** They are ordered by kind and name, so that a row keeps its place from one result to the next. */
+  /** The indices of the columns whose failures no objective covers. */
+  readonly uncoveredColumns: readonly number[];
+  /** What users call comes first. The others are ordered by kind and name, so that a row keeps its place from one result to the next. */
   readonly rows: readonly ServiceTableRow[];
   /** The cell that the verdict is about. It is null if that is about something else, such as a success rate. */
   readonly opening: CellPosition | null;
@@ -44,6 +47,8 @@ export interface CellPosition {
 }
 
 export interface ServiceTableRow extends Pick<TableSubject, "of" | "name" | "metric" | "kind"> {
+  /** Whether users call the Service. */
+  readonly isEntry: boolean;
   /** The distinct bounds of its cells, such as `4m` and `site 1h`. All but the most common say where they apply. */
   readonly objectives: readonly string[];
   /** One for each column. It is null where the runs have no value. */
@@ -57,6 +62,10 @@ export interface ServiceCell
   readonly failure: string;
   /** The number of the run that has it, or null if no run has a value. */
   readonly replication: number | null;
+  /** Its place among all cells, from 0 for the one that most needs attention. */
+  readonly rank: number;
+  /** False if nothing was lost, or nothing was tested. */
+  readonly isHarmed: boolean;
 }
 
 /** Returns null if nothing failed, or if the scenario has neither traffic nor data. */
@@ -64,6 +73,9 @@ export function serviceTableOf(input: ScenarioResults, summary: Summary, model: 
   const outcomes = summary.recovery?.failures ?? [];
   const columns = columnsOf(outcomes, input, model);
   const named = statedObjectives(summary.objectives)[0];
+  const { entryServices } = input.trialFacts;
+  const placeOf = ({ of }: TableSubject): number =>
+    entryServices.includes(of) ? entryServices.indexOf(of) : entryServices.length;
   const rows = tableSubjects(input, summary, model)
     .map((subject) => {
       const values = columns.map(({ members }) =>
@@ -76,28 +88,36 @@ export function serviceTableOf(input: ScenarioResults, summary: Summary, model: 
     })
     // etcd loses objects only if it is restored.
     .filter(({ subject, hasValue }) => hasValue || subject.kind === "called")
-    .sort((a, b) => byKindAndName(a.subject, b.subject));
+    .sort((a, b) => placeOf(a.subject) - placeOf(b.subject) || byKindAndName(a.subject, b.subject));
   if (!rows.some(({ hasValue }) => hasValue)) return null;
 
   const partial = partialNodeLosses(model, outcomes);
-  const placed = rows.flatMap(({ values }, row) =>
-    values.flatMap((value, column) => (value ? { value, position: { row, column } } : [])),
-  );
+  const placed = rows
+    .flatMap(({ values }, row) =>
+      values.flatMap((value, column) => (value ? { value, position: { row, column } } : [])),
+    )
+    .sort((a, b) => moreUrgentFirst(a.value, b.value));
+  const ranks = new Map(placed.map(({ value }, rank) => [value, rank]));
+  const rankOf = (value: JudgedValue): number => present(ranks.get(value), "every value has a rank");
   const isUnsearched =
     placed.some(({ value }) => value.isUnsearched) ||
     summary.objectives.some((objective) => objective.status === "pass" && objective.isUnsearched);
   return {
     columns: columns.map(({ title }) => title),
+    uncoveredColumns: columns.flatMap(({ members }, column) =>
+      members.every(({ isUncovered }) => isUncovered) ? column : [],
+    ),
     rows: rows.map(({ subject, values }) => ({
       of: subject.of,
       name: subject.name,
       metric: subject.metric,
       kind: subject.kind,
+      isEntry: entryServices.includes(subject.of),
       objectives: boundsOf(
         values.map((value) => value?.objective ?? ""),
         columns,
       ),
-      cells: values.map((value) => (value ? cellOf(value, input, summary) : null)),
+      cells: values.map((value) => (value ? cellOf(value, rankOf(value), input, summary) : null)),
     })),
     opening: openingOf(placed, named),
     ...(partial && { limit: `Only ${partial} failed, and the loss of another can be worse.` }),
@@ -148,10 +168,11 @@ export function boundsOf(
   });
 }
 
-function cellOf(value: JudgedValue, input: ScenarioResults, summary: Summary): ServiceCell {
+function cellOf(value: JudgedValue, rank: number, input: ScenarioResults, summary: Summary): ServiceCell {
   const { text, state, objective, note, outcome, replication } = value;
   const evidence = evidenceOf(value, input, summary.policy);
-  return { text, state, objective, note, failure: outcome.failure, replication, ...evidence };
+  const isHarmed = Boolean(value.seconds);
+  return { text, state, objective, note, failure: outcome.failure, replication, rank, isHarmed, ...evidence };
 }
 
 interface Column {
@@ -232,23 +253,29 @@ const KIND_ORDER: readonly TableSubject["kind"][] = ["service", "called", "store
 function byKindAndName(a: TableSubject, b: TableSubject): number {
   const [first, second] = [a.name.toLowerCase(), b.name.toLowerCase()];
   return (
-    KIND_ORDER.indexOf(a.kind) - KIND_ORDER.indexOf(b.kind) || Number(first > second) - Number(first < second)
+    KIND_ORDER.indexOf(a.kind) - KIND_ORDER.indexOf(b.kind) ||
+    Number(isEtcd(a)) - Number(isEtcd(b)) ||
+    Number(first > second) - Number(first < second)
   );
+}
+
+function isEtcd({ of }: TableSubject): boolean {
+  return parseSubject(of).kind === "etcd";
 }
 
 function isNamed({ subject, outcome }: JudgedValue, named: ObjectiveResult | undefined): boolean {
   return (
     named?.metric === subject.metric &&
-    subject.aliases.includes(named.worst.of) &&
-    outcome.failure === (named.worst.failure ?? outcome.failure)
+    subject.aliases.includes(named.stated.of) &&
+    outcome.failure === (named.stated.failure ?? outcome.failure)
   );
 }
 
+/** `byUrgency` has the most urgent value first. */
 function openingOf(
-  placed: readonly { readonly value: JudgedValue; readonly position: CellPosition }[],
+  byUrgency: readonly { readonly value: JudgedValue; readonly position: CellPosition }[],
   named: ObjectiveResult | undefined,
 ): CellPosition | null {
-  const byUrgency = placed.toSorted((a, b) => moreUrgentFirst(a.value, b.value));
   const worst = present(byUrgency[0], "a table has a value");
   const stated = byUrgency.find(({ value }) => isNamed(value, named));
   if (stated && urgencyOf(stated.value.state) === urgencyOf(worst.value.state)) return stated.position;

@@ -97,7 +97,7 @@ function explainTopic(sources: FactSources, judgement: Judgement, { reason, obje
   const stopped = refusedStepExplanation(deciding, sources);
   if (stopped) return stopped;
   const harm = harmKindOf(deciding);
-  const causedBy = isAboutObjective ? objective.worst.causedBy : undefined;
+  const causedBy = isAboutObjective ? objective.stated.causedBy : undefined;
   const found = harm
     ? harmExplanation(
         { harm, of: deciding.of, failure: deciding.failure, causedBy, wasDown: deciding.kind === "wasDown" },
@@ -125,12 +125,12 @@ function refusedStepExplanation(reason: Reason, sources: FactSources): Explanati
 }
 
 /** Returns the reason for the subject and the failure that the objective's sentence names. */
-function objectiveReason(first: Reason, { metric, worst }: ObjectiveResult, { reasons }: Judgement): Reason {
+function objectiveReason(first: Reason, { metric, stated }: ObjectiveResult, { reasons }: Judgement): Reason {
   const isNamed = (one: Reason): boolean =>
     "metric" in one &&
     one.metric === metric &&
-    one.of === worst.of &&
-    one.failure === (worst.failure ?? one.failure);
+    one.of === stated.of &&
+    one.failure === (stated.failure ?? one.failure);
   return reasons.find(isNamed) ?? first;
 }
 

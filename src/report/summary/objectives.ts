@@ -11,9 +11,11 @@ import { boundText } from "../../base/metrics/metric-text.ts";
 import { parseSubject } from "../../base/metrics/subject.ts";
 import { sortTexts } from "../../base/units/lists.ts";
 import { listText, nameText } from "../../base/words.ts";
+import { DATA_METRICS } from "../../experiments/runner/objectives.ts";
 import { failureTurnsOf } from "../../experiments/statistics/failure-runs.ts";
 import type { Objective } from "../../scenario/objectives.ts";
 import type { Health } from "../data/report.ts";
+import { type EntryOrder, entryOrderOf } from "./entry-order.ts";
 import { calleesText, measuredText, objectiveCells, objectiveSentence } from "./objective-text.ts";
 import type { ObjectiveResult } from "./types.ts";
 
@@ -28,8 +30,10 @@ export function objectiveResults(
 ): ObjectiveResult[] {
   const hasPolicies = new Set(verdicts.map(({ policy }) => policy)).size > 1;
   const groups = Map.groupBy(verdicts, ({ objective }) => JSON.stringify(objective));
+  const entries = entryOrderOf(input);
   return [...groups.values()]
-    .flatMap((group) => resultOf(group, hasPolicies, input, chosen))
+    .map((group) => group.toSorted((a, b) => entries.placeOf(a.of) - entries.placeOf(b.of)))
+    .flatMap((group) => statedForUsers(group, { hasPolicies, input, chosen, entries }))
     .sort(
       (a, b) =>
         Number(a.hasNoSubject ?? false) - Number(b.hasNoSubject ?? false) ||
@@ -37,18 +41,32 @@ export function objectiveResults(
     );
 }
 
-/** Returns the tested objectives that a verdict can state: the missed ones first, and then those on the recovery. */
+/**
+ * Returns the tested objectives that a verdict can state: the missed ones first, and then those on the recovery. An internal
+ * Service comes after users and data, and of the met objectives the one with the least margin comes first.
+ */
 export function statedObjectives(results: readonly ObjectiveResult[]): ObjectiveResult[] {
   const rank = ({ status, metric, untested, isUndecided }: ObjectiveResult): number =>
     (status === "fail" ? (isUndecided ? 2 : 0) : status === "warn" && !untested ? 4 : 6) +
     Number(metric !== "rto" && metric !== "rpo");
   return results
     .filter(({ status, untested, hasNoSubject }) => status !== "none" && untested !== "all" && !hasNoSubject)
-    .sort((a, b) => rank(a) - rank(b))
+    .sort(
+      (a, b) =>
+        rank(a) - rank(b) ||
+        (a.status === "pass" && b.status === "pass"
+          ? usedFraction(b) - usedFraction(a)
+          : Number(a.isInternal === true) - Number(b.isInternal === true)),
+    )
     .slice(0, STATED_MAX);
 }
 
 const STATED_MAX = 2;
+
+/** A bound of 0 has no margin to compare. */
+function usedFraction({ spareSeconds, objective: { atMost } }: ObjectiveResult): number {
+  return spareSeconds === undefined || !atMost ? 0 : 1 - spareSeconds / atMost;
+}
 
 /** Returns the verdict that is furthest from meeting its objective. */
 export function worstVerdict(verdicts: readonly ObjectiveMeasurement[]): ObjectiveMeasurement | undefined {
@@ -85,20 +103,41 @@ function survivableFirst(
   return group.toSorted((a, b) => Number(isTotal(a)) - Number(isTotal(b)));
 }
 
+interface Context {
+  readonly hasPolicies: boolean;
+  readonly input: ScenarioResults;
+  readonly chosen: readonly string[] | undefined;
+  readonly entries: EntryOrder;
+}
+
+/** The value that an objective has reached is its worst, but its sentence is about a miss that users see if there is one. */
+function statedForUsers(group: readonly ObjectiveMeasurement[], context: Context): ObjectiveResult[] {
+  const isInternal = ({ objective, of }: ObjectiveMeasurement): boolean =>
+    !DATA_METRICS.includes(objective.metric) && context.entries.isInternal(of);
+  const ofUsers = group.filter((verdict) => isMissed(verdict) && !isInternal(verdict));
+  return resultOf(group, group, context).map((result) => {
+    if (!group.some((verdict) => verdict.of === result.worst.of && isInternal(verdict))) return result;
+    const [forUsers] = result.status === "fail" ? resultOf(group, ofUsers, context) : [];
+    return forUsers
+      ? { ...result, stated: forUsers.stated, sentence: forUsers.sentence }
+      : { ...result, isInternal: true };
+  });
+}
+
+/** The result names the worst of `candidates`, which are a part of `group`. */
 function resultOf(
   group: readonly ObjectiveMeasurement[],
-  hasPolicies: boolean,
-  input: ScenarioResults,
-  chosen: readonly string[] | undefined,
+  candidates: readonly ObjectiveMeasurement[],
+  { hasPolicies, input, chosen }: Context,
 ): ObjectiveResult[] {
   const { separateFailures = [], terms, recovery = [] } = input;
   const judgement = judgeObjective(input, group, chosen);
   const [first] = judgement.reasons;
-  const open = group.filter(
+  const open = candidates.filter(
     ({ of, failure = first?.failure }) =>
       first?.kind === "runTooShort" && first.about === "data" && of === first.of && failure === first.failure,
   );
-  const worst = worstVerdict(open.length > 0 ? open : survivableFirst(group, input));
+  const worst = worstVerdict(open.length > 0 ? open : survivableFirst(candidates, input));
   if (worst === undefined) return [];
   const { metric, of, under } = worst.objective;
   const definition = METRICS.Scenario.find(metric) ?? METRICS.EtcdStudy.find(metric);
@@ -174,14 +213,16 @@ function resultOf(
     (judgement.result === "warn" && judgement.reasons.every(({ kind }) => kind === "simplification"));
   const firstKind = first?.kind;
   const hasSpare = isMet && definition?.onlyAfterFailure && unit === "s" && atMost > 0;
+  const named = {
+    of: worst.of,
+    ...(worst.failure !== undefined && { failure: worst.failure }),
+    ...(worst.causedBy !== undefined && { causedBy: worst.causedBy }),
+  };
   return [
     {
       objective: worst.objective,
-      worst: {
-        of: worst.of,
-        ...(worst.failure !== undefined && { failure: worst.failure }),
-        ...(worst.causedBy !== undefined && { causedBy: worst.causedBy }),
-      },
+      worst: named,
+      stated: named,
       ...(hasSpare && worst.value !== null && { spareSeconds: Number((atMost - worst.value).toFixed(6)) }),
       metric,
       of,

@@ -249,7 +249,7 @@ function harmStatement(
 function lossStatements({ facts }: PolicyFacts, missed: ObjectiveResult | undefined): Statement[] {
   const isAboutData = missed !== undefined && DATA_METRICS.includes(missed.metric);
   const [text] =
-    facts.find(({ kind, of }) => isAboutData && kind === "data" && of === missed.worst.of)?.sentences ?? [];
+    facts.find(({ kind, of }) => isAboutData && kind === "data" && of === missed.stated.of)?.sentences ?? [];
   return text === undefined ? [] : [{ text }];
 }
 

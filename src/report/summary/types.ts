@@ -210,6 +210,10 @@ export interface ObjectiveResult extends MetricRef {
   readonly objective: Objective;
   /** The subject whose value decides it and, if the failures take turns, the failure. For `causedBy`, see `Verdict`. */
   readonly worst: { readonly of: string; readonly failure?: string | undefined; readonly causedBy?: string };
+  /** The same for `sentence`. If the objective is missed for a Service that users call, an internal one does not hide that. */
+  readonly stated: ObjectiveResult["worst"];
+  /** Set if `sentence` is about a Service that users do not call. */
+  readonly isInternal?: true;
   /** For a met bound on a time after a failure: how far the deciding value is below it. */
   readonly spareSeconds?: number;
   /** It is `none` for an objective that is met but that the user did not choose. */

@@ -17,7 +17,7 @@ import { allCourseLines } from "./course.ts";
 import type { ScreenLayout } from "./first-screen.ts";
 import { improvementLines } from "./improvements.ts";
 import { inventoryListLines } from "./inventory.ts";
-import { recoverySection } from "./recovery.ts";
+import { recoveryLines } from "./recovery.ts";
 import { replayLines } from "./risks.ts";
 import { type Line, plainText, styledLines } from "./styles.ts";
 import { commandLines, proseLines, proseWidth, wrapped } from "./wrap.ts";
@@ -45,7 +45,7 @@ export function baselineParagraphs(summary: Summary, layout: ScreenLayout): Line
   const { causes, findings } = baselineDetails(summary);
   return [
     ...[worseRecovery, recovery].map((table) =>
-      recoverySection(table, { ...summary, incident: "" }, layout.width, true).flatMap(({ lines }) => lines),
+      recoveryLines(table, { ...summary, incident: "" }, layout.width),
     ),
     ...allCourseLines(recovery?.failures ?? [], proseWidth(layout.width)),
     listLines(`Why requests failed with ${policy}, and each cause's part of them:`, causes, layout),

@@ -8,24 +8,29 @@
 
 import { REQUEST_METRICS } from "../../assessment/judgement/requirements.ts";
 import { nameText } from "../../base/words.ts";
+import { UNSEARCHED_NOTE } from "../data/service-states.ts";
+import { type ServiceTable, showsObjective } from "../data/service-table.ts";
 import { inventoryLines } from "../inventory-text.ts";
 import { marginRows } from "../margin-text.ts";
+import { yearlySentences } from "../recovery-text.ts";
 import { assumedSentences, stepTexts } from "../summary/closing-text.ts";
 import { hasFurtherReasons } from "../summary/details.ts";
 import { unstated, verdictOf } from "../summary/prose.ts";
 import { isHarmed } from "../summary/services.ts";
 import type { Summary } from "../summary/types.ts";
-import { loadSentences } from "../survivor-text.ts";
+import { loadSentence, shortageSentence } from "../survivor-text.ts";
 import { uncoveredNotes } from "../uncovered-text.ts";
 import { allCourseLines, courseSection, wayBackLines } from "./course.ts";
 import { allAssumptionLines, detailParagraphs } from "./details.ts";
+import { scopeSentences, troubleSentences } from "./failure-notes.ts";
 import { improvementLines } from "./improvements.ts";
 import { accountLines } from "./inventory.ts";
 import { marginSection } from "./margins.ts";
 import { objectiveSection, spareLines } from "./objectives.ts";
-import { recoverySection } from "./recovery.ts";
+import { recoveryLines } from "./recovery.ts";
 import { replayLines } from "./risks.ts";
 import { FIRST_SCREEN_LINES, fittedLines, growing, type Paragraph, type Section, whole } from "./screen.ts";
+import { allServiceLines, serviceSection } from "./service-table.ts";
 import { solutionSections } from "./solution.ts";
 import { joinedSections, type Line, labelledLines, styledLines } from "./styles.ts";
 import { verdictLines } from "./summary.ts";
@@ -45,6 +50,7 @@ export interface ScreenLayout {
 
 /** The parts that do not come from the summary. */
 interface ScreenFrame {
+  readonly serviceTable: ServiceTable | null;
   /** Follows the verdict. */
   readonly incomplete: readonly Line[];
   readonly isolation: readonly Line[];
@@ -67,7 +73,7 @@ export function firstScreenLines(summary: Summary, layout: ScreenLayout, frame: 
   // A solution takes the room of all but the first table, and of the notes.
   const yielding = (section: Section): Section =>
     solution.length === 0 ? section : section.map((form) => ({ ...form, rank: form.rank + SOLUTION_RANK }));
-  const tables = tableSections(summary, layout, frame.isolation).map((table, index) =>
+  const tables = tableSections(summary, layout, frame).map((table, index) =>
     index > 0 ? yielding(table) : table,
   );
   const notes = [
@@ -76,7 +82,7 @@ export function firstScreenLines(summary: Summary, layout: ScreenLayout, frame: 
       uncoveredNotes(recovery, terms).flatMap((note) => wrapped(note, width, "  ")),
     ),
     whole(0, wrapped(summary.margins && marginRows(summary).length === 0 ? NO_MARGINS : "", width)),
-    whole(1, proseLines(loadSentences(summary), width)),
+    whole(1, proseLines([shortageSentence(summary)], width)),
     whole(0, showAll ? spareLines(summary, width) : []),
   ];
   const answer: Paragraph[] = [
@@ -88,7 +94,7 @@ export function firstScreenLines(summary: Summary, layout: ScreenLayout, frame: 
       ]),
     ],
     ...tables.slice(0, -1).map((table) => [table]),
-    [tables.at(-1) ?? [], ...notes.map(yielding)],
+    [tables.at(-1) ?? [], whole(0, proseLines([loadSentence(summary)], width)), ...notes.map(yielding)],
     ...(showAll ? allCourseLines(recovery?.failures ?? [], width).map((lines) => [whole(0, lines)]) : []),
     explanationSections(summary, layout),
     solution,
@@ -107,45 +113,82 @@ export function firstScreenLines(summary: Summary, layout: ScreenLayout, frame: 
 function tableSections(
   summary: Summary,
   { width, showAll = false }: ScreenLayout,
-  isolation: readonly Line[],
+  { serviceTable, isolation }: ScreenFrame,
 ): Section[] {
-  const { objectives, facts, keyNumbers, services } = summary;
   const line = proseWidth(width);
-  const margins = marginRows(summary);
-  const withoutMargins = objectives.filter(
-    (objective) => objective.status === "warn" || margins.every(({ result }) => result !== objective),
-  );
-  const reached = summary.improvements?.solution?.reached;
-  const objectiveTable = objectiveSection(withoutMargins, line, showAll, reached);
-  const bounds = margins.length > 0 ? marginSection(margins, line, showAll) : objectiveTable;
+  const margins = marginSection(marginRows(summary), line, showAll);
+  const objectives = objectiveTable(summary, showAll ? null : serviceTable, line, showAll);
   const rules = isolation.length === 0 ? [] : whole(1, isolation);
-  const table = summary.recovery;
-  const recovery = recoverySection(table, summary, width, showAll);
-  const course = courseSection(table?.failures ?? [], line);
-  // With one failure, the objectives have its figures. Only its own table shows harm that they do not bound.
-  const isRepeated = isShown(bounds) && isShown(course) && table?.failures[0]?.result !== "warn";
-  const numbers = showAll ? facts.flatMap(({ metric }) => metric ?? []) : keyNumbers;
-  const plain = services.some(isHarmed)
-    ? serviceLines(summary, width, showAll)
-    : keyNumberLines(
-        numbers.filter(({ metric }) => !REQUEST_METRICS.includes(metric)),
-        summary.runs,
-      );
-  const incident = styledLines(wrapped(unstated(summary).incident, line), "dim");
-  const others = isShown(recovery) || plain.length === 0 ? [] : whole(1, [...plain, ...incident]);
-  if (showAll)
-    return [margins.length > 0 ? objectiveTable : [], bounds, rules, others, recovery].filter(isShown);
-  const shown = [bounds, isRepeated ? [] : recovery, course, rules, others]
+  if (showAll) {
+    const failures = recoveryLines(summary.recovery, summary, width);
+    const services = serviceTable ? allServiceLines(serviceTable, width) : [];
+    const others = failures.length === 0 ? harmSection(summary, width, showAll) : [];
+    return [whole(0, services), objectives, margins, rules, others, whole(0, failures)].filter(isShown);
+  }
+  const failures = summary.recovery?.failures ?? [];
+  const course = courseSection(failures, line);
+  const notes = failureNotes(summary, serviceTable?.isUnsearched === true, isShown(course));
+  const services = serviceTable ? serviceSection(serviceTable, notes, width) : [];
+  const others = serviceTable ? [] : harmSection(summary, width, showAll);
+  const bounds = isShown(margins) ? margins : objectives;
+  // A timeline has only one failure, whose figures the margins have. Only the table of services shows harm that they do not bound.
+  const isRepeated = isShown(margins) && isShown(course) && failures[0]?.result !== "warn";
+  const shown = [bounds, isRepeated ? [] : services, course, rules, others]
     .filter(isShown)
     .slice(0, TABLES_MAX);
-  const wayBack = shown.includes(course) ? [] : wayBackLines(table?.failures ?? [], line);
+  const wayBack = shown.includes(course) ? [] : wayBackLines(failures, line);
   return shown.map((section) =>
-    section === recovery ? section.map((form) => ({ ...form, lines: [...form.lines, ...wayBack] })) : section,
+    section === services ? section.map((form) => ({ ...form, lines: [...form.lines, ...wayBack] })) : section,
   );
 }
 
+/** Has the objectives that neither the margins nor `table` show. Beside the values with fixes, it has all. */
+function objectiveTable(
+  summary: Summary,
+  table: ServiceTable | null,
+  width: number,
+  showAll: boolean,
+): Section {
+  const margins = marginRows(summary);
+  const fixed = summary.improvements?.solution?.reached ?? [];
+  const objectives = summary.objectives
+    .filter((objective) => objective.status === "warn" || margins.every(({ result }) => result !== objective))
+    .filter((objective) => fixed.length > 0 || !showsObjective(table, objective));
+  return objectiveSection(objectives, width, showAll, fixed);
+}
+
+/** The notes of the table of services, which are about the failures that an objective covers. */
+function failureNotes(summary: Summary, isUnsearched: boolean, hasTimeline: boolean): string[] {
+  const { recovery, unchallenged } = summary;
+  if (recovery === null) return [];
+  const covered = recovery.failures.filter(({ isUncovered }) => !isUncovered);
+  const failures = covered.length === 0 ? recovery.failures : covered;
+  return [
+    isUnsearched && unchallenged === undefined ? UNSEARCHED_NOTE : "",
+    ...scopeSentences(recovery, failures, summary),
+    ...(hasTimeline ? [] : troubleSentences(failures)),
+    ...yearlySentences(recovery).slice(0, 1),
+  ];
+}
+
+/** Without a table of services, this has the Services whose requests failed, or else the key numbers. */
+function harmSection(summary: Summary, width: number, showAll: boolean): Section {
+  const { facts, keyNumbers, services, recovery, runs } = summary;
+  const numbers = showAll ? facts.flatMap(({ metric }) => metric ?? []) : keyNumbers;
+  const table = services.some(isHarmed)
+    ? serviceLines(summary, width, showAll)
+    : keyNumberLines(
+        numbers.filter(({ metric }) => !REQUEST_METRICS.includes(metric)),
+        runs,
+      );
+  const trouble = troubleSentences(recovery?.failures ?? []);
+  if (table.length === 0 && trouble.length === 0) return [];
+  const notes = [unstated(summary).incident, ...trouble].join(" ");
+  return whole(1, [...table, ...styledLines(wrapped(notes, proseWidth(width)), "dim")]);
+}
+
 function isShown(section: Section): boolean {
-  return section.length > 0;
+  return section.some(({ lines }) => lines.length > 0);
 }
 
 function explanationSections(

@@ -1,10 +1,12 @@
 /** Everything that `run` and `compare` print about a result. */
 
+import type { ScenarioResults } from "../../assessment/scenario-results.ts";
 import { counted } from "../../base/text-table.ts";
 import { durationText } from "../../base/units/duration-text.ts";
 import type { Model } from "../../cluster/model/model.ts";
 import type { CompactResult } from "../../experiments/runner/experiment.ts";
 import { separateFailuresOf } from "../../experiments/statistics/failure-runs.ts";
+import { serviceTableOf } from "../data/service-table.ts";
 import { measuredText } from "../recovery-text.ts";
 import { REPORT_FILE } from "../report-file-name.ts";
 import type { Summary } from "../summary/types.ts";
@@ -19,6 +21,7 @@ export interface ReportParts {
   readonly result: CompactResult;
   readonly model: Model;
   readonly answer: Summary;
+  readonly report: ScenarioResults;
   /** Prints the first screen uncut. A comparison also gets its table of all metrics. */
   readonly details: boolean;
   readonly folder: string;
@@ -30,7 +33,7 @@ export interface ReportParts {
 }
 
 export function reportLines(parts: ReportParts): Line[] {
-  const { result, model, answer, details, folder, files, width, program, hasTryFixes } = parts;
+  const { result, model, answer, report, details, folder, files, width, program, hasTryFixes } = parts;
   const layout = { width, program, folder, showAll: details };
   if (answer.choice) return policyScreenLines(result, model, answer, { ...layout, files });
   const unfinished = `Incomplete: ${result.replications.length} of ${result.outcomes.length} runs finished.`;
@@ -40,6 +43,7 @@ export function reportLines(parts: ReportParts): Line[] {
     answer,
     { ...layout, hasTryFixes },
     {
+      serviceTable: serviceTableOf(report, answer, model),
       incomplete: styledLines(result.complete ? [] : [unfinished], "warning"),
       isolation: result.replications.length > 0 ? isolationTableLines(parts) : [],
       files: [...styledLines(scope, "dim"), ...fileLines(parts)],

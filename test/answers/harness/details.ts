@@ -27,10 +27,7 @@ export function detailsProblems({ stdout, details, json }: Outputs): string[] {
   const text = oneLine(details);
   const [names] = valuesAt(json, "displayNames") as DisplayNames[];
   const texts = REQUIRED_TEXTS.flatMap((path) => valuesAt(json, path)).map(String);
-  const required = [
-    ...withDisplayNames(names, () => texts.map(displayed)),
-    ...(oneLine(stdout).match(FIGURE) ?? []),
-  ];
+  const required = [...withDisplayNames(names, () => texts.map(displayed)), ...(stdout.match(FIGURE) ?? [])];
   const sentences = sentencesOf(details);
   return [
     ...required.filter((part) => !text.includes(oneLine(part))).map((part) => `missing: ${part}`),

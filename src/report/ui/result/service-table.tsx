@@ -2,11 +2,11 @@
 import "./service-table.css";
 import { useState } from "preact/hooks";
 import { countText } from "../../../base/words.ts";
+import { firstRows } from "../../data/first-rows.ts";
 import { resultHealth, resultMark, resultWord, UNSEARCHED_NOTE } from "../../data/service-states.ts";
 import type { CellPosition, ServiceTable, ServiceTableRow } from "../../data/service-table.ts";
 import { Prose } from "../common/prose.tsx";
 import { keyStates, objectivesText, resultText, rowTitle } from "./cell-looks.ts";
-import { firstRows } from "./first-rows.ts";
 
 interface ServiceGridProps {
   readonly table: ServiceTable;

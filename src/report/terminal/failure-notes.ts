@@ -1,0 +1,55 @@
+/** The sentences below a table of failures: what was simulated, and what the table has no column for. */
+
+import { capitalised, inClustersText, listText } from "../../base/words.ts";
+import type { FailureOutcome, RecoveryTable } from "../../outages/types.ts";
+import { failureCount } from "../failure-groups.ts";
+import { horizonText, selectionSentences, sharedText, stepsText } from "../recovery-text.ts";
+import { triedText } from "../state-text.ts";
+import { whenText } from "../summary/objective-text.ts";
+import type { Summary } from "../summary/types.ts";
+
+/** `failures` are those that the table shows. A sentence that does not apply is "". */
+export function scopeSentences(
+  recovery: RecoveryTable,
+  failures: readonly FailureOutcome[],
+  { rankings, placements, explanation, incident, verdict }: Summary,
+): string[] {
+  const [only] = failures.length === 1 ? failures : [];
+  return [
+    explanation.decides === undefined ? horizonText(failures) : "",
+    only ? incident || `This is${whenText(only)}.` : addedText(recovery),
+    stepsText(failures),
+    rankings.length > 0 ? `With ${recovery.policy}.` : "",
+    recovery.sharedFailures ? sharedText(recovery) : "",
+    // The search for worse placements ends early after a FAIL.
+    triedText(verdict.status === "fail" ? { states: placements?.states } : { ...placements }),
+    ...selectionSentences(recovery),
+  ];
+}
+
+/** Says under which failures etcd loses its quorum, and which need an operator. */
+export function troubleSentences(failures: readonly FailureOutcome[]): string[] {
+  const whenOf = (some: readonly FailureOutcome[]): string => {
+    if (failures.length === 1) return "";
+    const [first, second] = some;
+    const names = some.map(({ failure }) => failure);
+    return first && !second ? whenText(first) : ` under ${listText(names, 2)}`;
+  };
+  const withoutQuorum = failures.filter(({ noQuorum }) => noQuorum?.value);
+  const clusters = new Set(withoutQuorum.flatMap(({ noQuorum }) => noQuorum?.clusters ?? []));
+  const manual = failures.filter(({ rto }) => rto?.end === "operator");
+  const troubles = [
+    { clause: `the quorum of etcd is lost${inClustersText([...clusters])}`, affected: withoutQuorum },
+    { clause: "manual actions are needed", affected: manual },
+  ].filter(({ affected }) => affected.length > 0);
+  return Array.from(
+    Map.groupBy(troubles, ({ affected }) => whenOf(affected)),
+    ([when, alike]) => capitalised(`${alike.map(({ clause }) => clause).join(" and ")}${when}.`),
+  );
+}
+
+function addedText({ failures, addedFailures = [] }: RecoveryTable): string {
+  const count = failureCount(failures.filter(({ failure }) => addedFailures.includes(failure)));
+  const added = count === 1 ? "1 failure was" : `${count} failures were`;
+  return count === 0 ? "" : `${added} added to test the objectives.`;
+}

@@ -1,0 +1,121 @@
+/** Prints the report's table of services against kinds of failure. It chooses the rows and columns; service-columns.ts lays them out. */
+
+import { countText } from "../../base/words.ts";
+import { firstRows, isInternal } from "../data/first-rows.ts";
+import { CELL_STATES, resultMark, resultWord } from "../data/service-states.ts";
+import type { ServiceCell, ServiceTable, ServiceTableRow } from "../data/service-table.ts";
+import { growing, type Section } from "./screen.ts";
+import { fittedColumns, type ShownCells, uncutLines } from "./service-columns.ts";
+import { type Line, styledLines } from "./styles.ts";
+import { proseWidth, wrapped } from "./wrap.ts";
+
+/** The rank of each row, for {@link growing}. */
+const ROW_RANKS = [0, 0, 0.2, 0.4, 0.4, 1, 1, 1, 2, 2, 3, 3, 6, 6, 8, 8];
+/** More internal Services without an objective get one sentence instead of their rows. */
+const UNBOUNDED_ROWS_MAX = 2;
+
+/** `notes` are the sentences that follow those about the table itself. */
+export function serviceSection(table: ServiceTable, notes: readonly string[], width: number): Section {
+  const columns = coveredColumns(table);
+  const candidates = rowCandidates(table);
+  const opening = table.opening ? candidates.findIndex(([index]) => index === table.opening?.row) : undefined;
+  return growing(ROW_RANKS, candidates.length, false, (count) => {
+    const chosen = firstRows(
+      candidates.map(([, row]) => row),
+      opening,
+      count,
+    );
+    const rows = candidates.filter((_, place) => chosen.includes(place)).map(([index]) => index);
+    const { lines, shown } = fittedColumns(table, { rows, columns }, width);
+    const sentences = [
+      keySentence(table, shown),
+      ...hiddenRowSentences(table, { rows, columns }),
+      hiddenColumnSentence(table, columns, shown),
+      ...notes,
+    ];
+    return [...lines, ...styledLines(wrapped(sentences.join(" "), proseWidth(width)), "dim")];
+  });
+}
+
+/** The whole table, for `--details`. */
+export function allServiceLines(table: ServiceTable, width: number): Line[] {
+  const all = { rows: [...table.rows.keys()], columns: [...table.columns.keys()] };
+  const sentences = [keySentence(table, all), table.limit ?? ""];
+  return [
+    ...uncutLines(table, all, width),
+    ...styledLines(wrapped(sentences.join(" "), proseWidth(width)), "dim"),
+  ];
+}
+
+/** The failures that no objective covers have a sentence of their own (uncovered-text.ts). */
+function coveredColumns({ columns, uncoveredColumns }: ServiceTable): number[] {
+  const covered = [...columns.keys()].filter((column) => !uncoveredColumns.includes(column));
+  return covered.length > 0 ? covered : [...columns.keys()];
+}
+
+/** Returns the rows that may get a line, with their indices. */
+function rowCandidates({ rows, opening }: ServiceTable): [index: number, row: ServiceTableRow][] {
+  const all = [...rows.entries()];
+  const others = all.filter(
+    ([index, row]) => index === opening?.row || !(isInternal(row) && isUnbounded(row)),
+  );
+  const hasObjectives = rows.some(({ objectives }) => objectives.length > 0);
+  return hasObjectives && all.length - others.length > UNBOUNDED_ROWS_MAX ? others : all;
+}
+
+/** A row without an objective can still miss a requirement. */
+function isUnbounded({ objectives, cells }: ServiceTableRow): boolean {
+  return objectives.length === 0 && cells.every((cell) => cell?.state !== "missed");
+}
+
+/** The most urgent cell comes first. */
+function cellsIn({ rows: all }: ServiceTable, { rows, columns }: ShownCells): ServiceCell[] {
+  return rows
+    .flatMap((row) => columns.flatMap((column) => all[row]?.cells[column] ?? []))
+    .sort((a, b) => a.rank - b.rank);
+}
+
+/** For example `✕ = missed, ? = at risk.` */
+function keySentence(table: ServiceTable, shown: ShownCells): string {
+  const cells = cellsIn(table, shown);
+  const marked = CELL_STATES.filter(
+    (state) => resultMark(state) !== "" && cells.some((cell) => cell.state === state),
+  );
+  const keys = new Set(marked.map((state) => `${resultMark(state)} = ${resultWord(state)}`));
+  return keys.size === 0 ? "" : `${[...keys].join(", ")}.`;
+}
+
+/** Counts the rows that have no room by their results, and names the slowest Service without an objective. */
+function hiddenRowSentences(table: ServiceTable, { rows, columns }: ShownCells): string[] {
+  const hidden = table.rows
+    .flatMap((row, index) => {
+      const [cell] = cellsIn(table, { rows: [index], columns });
+      return rows.includes(index) || cell === undefined ? [] : { row, cell };
+    })
+    .sort((a, b) => a.cell.rank - b.cell.rank);
+  if (hidden.length === 0) return [];
+  const bounded = hidden.filter(({ row }) => !isUnbounded(row));
+  const counts = Array.from(Map.groupBy(bounded, ({ cell }) => resultWord(cell.state)))
+    .filter(([word]) => word !== "")
+    .map(([word, members]) => `${members.length} ${word}`);
+  const unbounded = hidden.filter(({ row }) => isUnbounded(row));
+  const slowest = unbounded.find(({ row, cell }) => row.metric === "rto" && cell.isHarmed);
+  const example = slowest ? `, at worst ${slowest.row.name} (${slowest.cell.text})` : "";
+  const parts = [
+    ...counts,
+    ...(unbounded.length > 0 ? [`${unbounded.length} without an objective${example}`] : []),
+  ];
+  return [`… and ${countText(hidden.length, "more row")}${parts.length > 0 ? `: ${parts.join(", ")}` : ""}.`];
+}
+
+/** For example `--details also has "Node lost" (missed), "Link down" (met).` */
+function hiddenColumnSentence(table: ServiceTable, columns: readonly number[], shown: ShownCells): string {
+  const texts = columns
+    .filter((column) => !shown.columns.includes(column))
+    .map((column) => {
+      const [worst] = cellsIn(table, { rows: [...table.rows.keys()], columns: [column] });
+      const word = worst ? resultWord(worst.state) : "";
+      return `"${table.columns[column]}"${word && ` (${word})`}`;
+    });
+  return texts.length === 0 ? "" : `--details also has ${texts.join(", ")}.`;
+}
