@@ -12,7 +12,7 @@ import type { Pod } from "../kube/api/pods.ts";
 import { qosClassOf } from "../kube/api/qos.ts";
 import { isTolerated } from "../kube/api/tolerations.ts";
 import { CRITICAL_PRIORITY, LABEL_OS, NODE_PRESSURE_TAINTS } from "../kube/api/well-known.ts";
-import { ASSUMED_PROVISIONER } from "../kube/read/storage.ts";
+import { isAssumedProvisioner } from "../kube/read/storage.ts";
 import { DEFAULT_NODE_RESOURCES_FIT_ARGS } from "../policies/args.ts";
 import type { SchedulerCache } from "../policies/framework/cache.ts";
 import {
@@ -154,7 +154,7 @@ function claimAwaitingScheduler({ shape, name }: PodInfo, { volumes }: Scheduler
       // The binding mode of an assumed class is not known.
       return (
         storageClass?.volumeBindingMode === "WaitForFirstConsumer" &&
-        storageClass.provisioner !== ASSUMED_PROVISIONER &&
+        !isAssumedProvisioner(storageClass.provisioner) &&
         volumes?.volumesKeptFor(shape.namespace, claimName).length === 0
       );
     });

@@ -1,5 +1,7 @@
 /** Lists where pods ran. The summary of a run, which has no table of pods, keeps these lists. */
+
 import type { DataPod, FailureRow, WorkloadPods } from "../../base/metrics/replication.ts";
+import { replicationOf } from "../../kube/api/provisioners.ts";
 import { claimNameOf, podVolumesOf } from "../../policies/framework/volumes.ts";
 import { instancesOf } from "../applications/rules/model.ts";
 import type { Cluster } from "../cluster.ts";
@@ -70,7 +72,8 @@ function claimsOf(pod: PodRecord, { core, scheduler, claimDeletions }: Cluster):
     const volume = table.volume(table.claim(namespace, name)?.spec.volumeName ?? "");
     if (volume !== undefined && volume.labelsAsked?.length !== 0) return [];
     if (core.model.storage?.some(({ className }) => className === volume?.object.storageClassName)) return [];
-    const isReplicated = table.storageClass(volume?.object.storageClassName ?? "")?.replication !== undefined;
+    const storageClass = table.storageClass(volume?.object.storageClassName ?? "");
+    const isReplicated = volume !== undefined && replicationOf(storageClass, volume.object) !== undefined;
     return [{ key, volume: isReplicated ? "multiZone" : "anywhere" }];
   });
 }

@@ -2,7 +2,7 @@
 
 import { present } from "../../base/assert.ts";
 import type { Measurement } from "../../base/metrics/metric-table.ts";
-import { isNodeLocal } from "../../kube/api/provisioners.ts";
+import { isNodeLocal, replicationOf } from "../../kube/api/provisioners.ts";
 import { LABEL_HOSTNAME } from "../../kube/api/well-known.ts";
 import { claimNameOf, podVolumesOf, type VolumeTable } from "../../policies/framework/volumes.ts";
 import { clusterOfCentre } from "../../topology/topology.ts";
@@ -72,7 +72,7 @@ export function dataSurvives(
       (volume.labelsAsked?.length !== 0 && isNodeLocal(storageClass?.provisioner ?? "")) ||
       storageClass?.isOnNodeOfPod;
     if (isOnNode) return hasNode || (isOnlyCopy && regainsPower({ kind: "node", node: pod.node }));
-    return storageClass?.replication === undefined ? keepsCentre(home.id) : keepsSite;
+    return replicationOf(storageClass, volume.object) === undefined ? keepsCentre(home.id) : keepsSite;
   });
 }
 

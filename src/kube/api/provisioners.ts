@@ -1,6 +1,6 @@
 /** What is known about where the volumes of well-known provisioners can be attached. */
 import { driverOf } from "./migrated-volumes.ts";
-import type { StorageClass } from "./storage.ts";
+import type { ClaimSpec, StorageClass } from "./storage.ts";
 
 /** The CSI drivers of cloud disks, which exist in one zone unless a parameter of their class says otherwise. */
 const ZONAL_DISKS: readonly string[] = [
@@ -48,6 +48,28 @@ const NOT_ATTACHED: readonly string[] = [
 ];
 /** NFS provisioners have many different names, which all contain "nfs". */
 const NFS = /\bnfs\b/i;
+
+/**
+ * The provisioner of a placeholder for an unknown class that has ReadWriteMany claims. A disk cannot serve those, so they get a
+ * file share. The other claims of the class get a disk in one zone.
+ */
+export const DISK_OR_SHARE_PROVISIONER = "example.com/disk-or-share";
+
+type Access = Pick<ClaimSpec, "accessModes" | "volumeMode">;
+
+/** Whether pods on several nodes can write to the files of this claim or volume. */
+export function isSharedFileSystem({ accessModes, volumeMode }: Access): boolean {
+  return accessModes.includes("ReadWriteMany") && volumeMode === "Filesystem";
+}
+
+/** Returns the zones that the class gives to this claim or volume, if they are more than one. */
+export function replicationOf(
+  storageClass: StorageClass | undefined,
+  access: Access,
+): StorageClass["replication"] {
+  const isShare = storageClass?.provisioner === DISK_OR_SHARE_PROVISIONER && isSharedFileSystem(access);
+  return isShare ? "allZones" : storageClass?.replication;
+}
 
 export function needsNoAttach(provisioner: string): boolean {
   return isNodeLocal(provisioner) || NOT_ATTACHED.includes(provisioner) || NFS.test(provisioner);

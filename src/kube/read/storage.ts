@@ -5,9 +5,10 @@
 
 import { formatQuantity } from "../../base/units/quantity.ts";
 import type { KubernetesObject } from "../api/objects.ts";
+import { DISK_OR_SHARE_PROVISIONER, isSharedFileSystem } from "../api/provisioners.ts";
 import type { ClaimSpec, PersistentVolumeClaim } from "../api/storage.ts";
 import type { ProviderName } from "../providers/table.ts";
-import { podSpecOf } from "../rules/workload-kinds.ts";
+import { isWorkload, podSpecOf, workloadSize } from "../rules/workload-kinds.ts";
 
 /** A storage object that is needed but missing from the manifests. */
 export interface MissingStorage {
@@ -80,7 +81,13 @@ export function missingStorage(objects: readonly KubernetesObject[]): MissingSto
 
 /** The name of the default StorageClass that is generated for claims without a class. */
 const DEFAULT_CLASS = "standard";
+/** The class of the generated claims that must not get a file share from the default one. */
+const DISK_CLASS = "placeholder-disk";
 export const ASSUMED_PROVISIONER = "example.com/disk";
+
+export function isAssumedProvisioner(provisioner: string): boolean {
+  return provisioner === ASSUMED_PROVISIONER || provisioner === DISK_OR_SHARE_PROVISIONER;
+}
 
 /**
  * Since 1.29, the built-in classes of an AKS cluster with several zones create zone-redundant disks
@@ -92,8 +99,17 @@ function isZoneRedundant(name: string, isDefault: boolean, provider: ProviderNam
 }
 
 /**
- * Generates manifests for the missing storage: StorageClasses that provision a volume wherever the pod is
- * scheduled, ReadWriteMany claims, and volumes that every node can reach.
+ * The built-in classes of AKS and GKE whose file shares are in one zone. With its real provisioner, a placeholder has that
+ * provisioner's zonal default, which is a gap (storage-parameters.ts).
+ */
+const ZONAL_SHARES = [
+  { names: /^azurefile(?:-csi)?(?:-premium)?$/, provisioner: "file.csi.azure.com" },
+  { names: /^(?:standard|premium|zonal)-rwx$/, provisioner: "filestore.csi.storage.gke.io" },
+];
+
+/**
+ * Generates manifests for the missing storage: StorageClasses that provision a disk wherever the pod is scheduled, or a
+ * file share for a ReadWriteMany claim; ReadWriteMany claims; and volumes that every node can reach.
  */
 export function assumedStorage(
   objects: readonly KubernetesObject[],
@@ -105,26 +121,86 @@ export function assumedStorage(
   const hasDefault = objects.some((object) => object.kind === "StorageClass" && object.isDefault);
   const makesDefault = !hasDefault && missing.some(({ kind }) => kind === "defaultClass" || kind === "claim");
   if (makesDefault) classes.add(DEFAULT_CLASS);
-  const isDefault = { annotations: { "storageclass.kubernetes.io/is-default-class": "true" } };
+  const sharedClaims = claims.filter((claim) => podCountOn(claim, objects) > 1);
+  const withShares = new Set([
+    ...objects
+      .flatMap(unboundClaimsOf)
+      .filter(isSharedFileSystem)
+      .flatMap(({ storageClassName }) => storageClassName ?? (makesDefault ? DEFAULT_CLASS : [])),
+    ...(makesDefault && sharedClaims.length > 0 ? [DEFAULT_CLASS] : []),
+  ]);
+  // Nothing shows that a missing claim of a single pod is a share, and a share would hide the loss of its zone.
+  const onDisks =
+    makesDefault && withShares.has(DEFAULT_CLASS)
+      ? claims.filter((claim) => !sharedClaims.includes(claim))
+      : [];
+  if (onDisks.length > 0) classes.add(DISK_CLASS);
   return [
-    ...[...classes].map((name) => ({
-      apiVersion: "storage.k8s.io/v1",
-      kind: "StorageClass",
-      metadata: { name, ...(makesDefault && name === DEFAULT_CLASS ? isDefault : {}) },
-      provisioner: ASSUMED_PROVISIONER,
-      ...(isZoneRedundant(name, makesDefault && name === DEFAULT_CLASS, provider) && {
-        parameters: { skuName: "StandardSSD_ZRS" },
+    ...[...classes].map((name) =>
+      assumedClass(name, {
+        isDefault: makesDefault && name === DEFAULT_CLASS,
+        hasShares: withShares.has(name),
+        provider,
       }),
-      volumeBindingMode: "WaitForFirstConsumer",
-    })),
-    ...claims.map(({ namespace, name }) => ({
+    ),
+    ...claims.map((claim) => ({
       apiVersion: "v1",
       kind: "PersistentVolumeClaim",
-      metadata: { namespace, name },
-      spec: { accessModes: ["ReadWriteMany"], resources: { requests: { storage: "1Gi" } } },
+      metadata: { namespace: claim.namespace, name: claim.name },
+      spec: {
+        accessModes: ["ReadWriteMany"],
+        resources: { requests: { storage: "1Gi" } },
+        ...(onDisks.includes(claim) && { storageClassName: DISK_CLASS }),
+      },
     })),
     ...missing.flatMap((entry) => (entry.kind === "volume" ? [assumedVolume(entry.claim)] : [])),
   ];
+}
+
+function unboundClaimsOf(object: KubernetesObject): ClaimSpec[] {
+  if (object.kind === "PersistentVolumeClaim")
+    return object.spec.volumeName === undefined ? [object.spec] : [];
+  const volumes = podSpecOf(object)?.volumes ?? [];
+  return volumes.flatMap(
+    ({ ephemeral, volumeClaimTemplate }) => (ephemeral ?? volumeClaimTemplate)?.spec ?? [],
+  );
+}
+
+/** Returns the most pods of one workload that mount the claim. A backup Job often mounts the disk of another workload. */
+function podCountOn(
+  { namespace, name }: { readonly namespace: string; readonly name: string },
+  objects: readonly KubernetesObject[],
+): number {
+  const counts = objects
+    .filter(isWorkload)
+    .filter(({ metadata }) => metadata.namespace === namespace)
+    .filter(({ template }) => template.spec.volumes.some(({ claimName }) => claimName === name))
+    .map((workload) => workloadSize(workload) ?? Number.POSITIVE_INFINITY);
+  return Math.max(0, ...counts);
+}
+
+interface AssumedClass {
+  readonly isDefault: boolean;
+  /** Whether a ReadWriteMany claim uses it. */
+  readonly hasShares: boolean;
+  readonly provider: ProviderName | undefined;
+}
+
+function assumedClass(
+  name: string,
+  { isDefault, hasShares, provider }: AssumedClass,
+): Record<string, unknown> {
+  const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
+  const ofShares =
+    ZONAL_SHARES.find(({ names }) => names.test(name))?.provisioner ?? DISK_OR_SHARE_PROVISIONER;
+  return {
+    apiVersion: "storage.k8s.io/v1",
+    kind: "StorageClass",
+    metadata: { name, ...(isDefault && { annotations }) },
+    provisioner: hasShares ? ofShares : ASSUMED_PROVISIONER,
+    ...(isZoneRedundant(name, isDefault, provider) && { parameters: { skuName: "StandardSSD_ZRS" } }),
+    volumeBindingMode: "WaitForFirstConsumer",
+  };
 }
 
 function assumedVolume({

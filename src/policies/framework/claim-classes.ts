@@ -1,7 +1,7 @@
 /** Finds the StorageClass of each of a pod's claims, whether or not the claim exists yet. */
 
 import type { PodSpec } from "../../kube/api/pods.ts";
-import { isZoneLabel } from "../../kube/api/provisioners.ts";
+import { isSharedFileSystem, isZoneLabel } from "../../kube/api/provisioners.ts";
 import { defaultClassOf } from "../../kube/api/storage.ts";
 import { claimNameOf, podVolumesOf, type VolumeTable } from "./volumes.ts";
 
@@ -31,11 +31,10 @@ export function classedClaimsOf(
     const zones = (bound?.nodeAffinity ?? [])
       .flatMap(({ matchExpressions }) => matchExpressions)
       .flatMap(({ key, operator, values }) => (isZoneLabel(key) && operator === "In" ? values : []));
-    const { accessModes, volumeMode } = claim.spec;
     return {
       name: claimNameOf(volume, name),
       className: bound?.storageClassName || className,
-      isSharedFileSystem: accessModes.includes("ReadWriteMany") && volumeMode === "Filesystem",
+      isSharedFileSystem: isSharedFileSystem(claim.spec),
       zones,
     };
   });

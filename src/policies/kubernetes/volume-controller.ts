@@ -9,7 +9,7 @@ import { assert } from "../../base/assert.ts";
 import type { NodeSelectorTerm } from "../../kube/api/affinity.ts";
 import { newMetadata } from "../../kube/api/metadata.ts";
 import { driverOf } from "../../kube/api/migrated-volumes.ts";
-import { isNodeLocal, isZonal, isZoneLabel } from "../../kube/api/provisioners.ts";
+import { isNodeLocal, isZonal, isZoneLabel, replicationOf } from "../../kube/api/provisioners.ts";
 import { labelOf } from "../../kube/api/selectors.ts";
 import {
   defaultClassOf,
@@ -72,14 +72,14 @@ function immediateVolume(
   const found = findMatchingVolume(claim, candidates, undefined, new Set(), delayed);
   if (found !== undefined || delayed || storageClass === undefined || !canProvision(storageClass))
     return found;
-  if (storageClass.replication === "allZones") return provision(table, claim, storageClass);
+  if (replicationOf(storageClass, claim.spec) === "allZones") return provision(table, claim, storageClass);
   const nodes = nodesNow();
   const terms = immediateTopology(table, storageClass, claim.metadata.name, nodes).map(([key, value]) => ({
     key,
     operator: "In" as const,
     values: [value],
   }));
-  return provision(table, claim, storageClass, replicated(terms, storageClass, nodes));
+  return provision(table, claim, storageClass, replicated(terms, claim, storageClass, nodes));
 }
 
 /**
@@ -105,7 +105,7 @@ export function bindPodVolumes(
     assert(storageClass !== undefined, "a claim that is provisioned has a class");
     const nodes =
       storageClass.replication === "twoZones" ? Array.from(cache.nodeOrder, (id) => cache.node(id)) : [];
-    const terms = replicated(topologyOf(table, storageClass, node), storageClass, nodes);
+    const terms = replicated(topologyOf(table, storageClass, node), claim, storageClass, nodes);
     bind(table, claim, provision(table, claim, storageClass, terms).object);
   }
 }
@@ -140,9 +140,12 @@ function topologyOf(
 /** Widens the node affinity of a new volume to the zones of its replicas. */
 function replicated(
   terms: NodeSelectorTerm["matchExpressions"],
-  { replication, allowedTopologies }: StorageClass,
+  claim: PersistentVolumeClaim,
+  storageClass: StorageClass,
   nodes: readonly LabelledNode[],
 ): NodeSelectorTerm["matchExpressions"] {
+  const { allowedTopologies } = storageClass;
+  const replication = replicationOf(storageClass, claim.spec);
   if (replication === undefined) return terms;
   return terms.flatMap((term) => {
     const [zone] = term.values;

@@ -1,7 +1,7 @@
 /** Placeholders for the PriorityClasses and storage objects that the manifests use but do not define. */
 import { counted } from "../../../base/text-table.ts";
 import type { KubernetesObject } from "../../../kube/api/objects.ts";
-import { isZoneLabel } from "../../../kube/api/provisioners.ts";
+import { DISK_OR_SHARE_PROVISIONER, isZoneLabel } from "../../../kube/api/provisioners.ts";
 import type { Mapping } from "../../../kube/read/operators/manifest.ts";
 import { assumedStorage } from "../../../kube/read/storage.ts";
 import { SYSTEM_PRIORITY_CLASSES } from "../../../kube/rules/admission.ts";
@@ -20,6 +20,12 @@ const ZONE_REDUNDANT: Guess = {
 const UNZONED: Guess = {
   text: "PersistentVolumes that are not in the input work in every zone (add one with its nodeAffinity if it is zonal)",
   field: "workload.objects",
+};
+
+const FILE_SHARES: Guess = {
+  text: "ReadWriteMany claims of an unknown StorageClass are file shares that survive the loss of any zone",
+  field: "workload.objects",
+  decidesResult: true,
 };
 
 const SURVIVING: Guess = {
@@ -41,6 +47,9 @@ export function placeholdersPart({ objects, given, provider }: ClusterFacts): Co
       { text: `placeholders for ${counts.join(", ")}`, field: "workload.objects" },
       ...(placeholders.some(({ parameters }) => parameters !== undefined) ? [ZONE_REDUNDANT] : []),
       ...(placeholders.some(({ kind }) => kind === "PersistentVolume") ? [UNZONED] : []),
+      ...(placeholders.some(({ provisioner }) => provisioner === DISK_OR_SHARE_PROVISIONER)
+        ? [FILE_SHARES]
+        : []),
       ...surviving,
     ],
   };
