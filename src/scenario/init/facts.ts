@@ -73,6 +73,8 @@ export interface ClusterFacts extends ClusterInput {
   readonly warmUpUs: Micros;
   /** The time after which nothing more happens about a lost zone or node. Only `init` computes it. */
   readonly settlingUs?: Micros;
+  /** The number of nodes, also if they come from node groups or an estimate. Only `init` computes it. */
+  readonly nodeCount?: number;
   /** The classes of failures that the topology allows an application to survive. Only `init` computes them. */
   readonly survivable?: readonly SurvivableClass[];
 }

@@ -115,7 +115,12 @@ export function starterScenario(
     const facts =
       model === undefined
         ? known
-        : { ...known, settlingUs: settlingOf(model), survivable: survivableClasses(model, known.isSnapshot) };
+        : {
+            ...known,
+            nodeCount: model.topology.nodes.filter(({ joinsAtUs }) => joinsAtUs === undefined).length,
+            settlingUs: settlingOf(model),
+            survivable: survivableClasses(model, known.isSnapshot),
+          };
     return { ...draftOf(name, contributions(facts, parts)), facts, warnings };
   };
   let facts = clusterFacts({ ...options, objects: given }, undefined, (all) =>
