@@ -1,5 +1,6 @@
 /** Decides which environments are production. Only those can fail a check, and only those are edited. */
 
+import { PRODUCTION } from "../base/check/production-name.ts";
 import { namePattern } from "../base/name-pattern.ts";
 import type { Problem } from "../base/problem.ts";
 import { closestOf } from "../base/spelling.ts";
@@ -7,6 +8,7 @@ import { BadInput } from "../experiments/input/bad-input.ts";
 import { formatProblem } from "../kube/read/problems.ts";
 import type { RenderedRepository } from "../repository/repository.ts";
 import type { Environment } from "../repository/types.ts";
+import { isProductionStage, isVariantOfStage } from "../scenario/sources/stages.ts";
 import type { CheckConfig } from "./config.ts";
 import type { Checked, FixedSources } from "./fixes/at-source.ts";
 import type { OpenedEnvironments, OpenOptions } from "./open-environments.ts";
@@ -55,6 +57,25 @@ export function withProduction<One extends Environment>(
   // The user has asked for a part of the repository, and means that part.
   if (isPartial) return chosen(() => true);
   throw new BadInput([`${production[0]?.file}: spec.production: expected an environment with a workload`]);
+}
+
+/**
+ * A check counts every environment as production unless something speaks against it. Of those, this returns the one whose name
+ * says so, if the others that do are only its variants: `prod` beside `prod-dr` and `charts/tools`, but not beside `prod-eu`.
+ * `unnamed` is the environment that has the name of the project.
+ */
+export function plainProductionAmong<Named extends Pick<Environment, "name">>(
+  production: readonly Named[],
+  unnamed: string,
+): Named | undefined {
+  const named = production.filter(({ name }) => name !== unnamed && PRODUCTION.test(name));
+  // An environment that follows no convention is named after its path.
+  return named.find(
+    ({ name }) =>
+      !name.includes("/") &&
+      isProductionStage(name) &&
+      named.every((other) => other.name === name || isVariantOfStage(other.name, name)),
+  );
 }
 
 /** Whether `spec.production` starts with everything, and then names what is not production. */

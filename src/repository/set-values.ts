@@ -24,6 +24,11 @@ export function withSetValues(data: unknown, argument: string, files: unknown = 
   return values;
 }
 
+/** Splits an argument into its assignments. Each has its whole text, and its key as it is written. */
+export function assignmentsIn(argument: string): { readonly text: string; readonly key: string }[] {
+  return Array.from(argument.matchAll(ASSIGNMENT), ([text, key = ""]) => ({ text, key }));
+}
+
 /** Helm fills a list that is too short for an index with nulls. */
 function withIndexedLists(data: unknown, path: YamlPath, files: unknown): unknown {
   return path.reduce<unknown>((values, step, depth) => {

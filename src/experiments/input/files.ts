@@ -164,8 +164,13 @@ export function writeFiles(folder: string, files: readonly TextFile[], force = f
   }
 }
 
-/** Throws {@link BadInput} if one of the paths exists, even as a broken link. */
+/** Whether the path exists, even as a broken link. */
+export function isTaken(path: string): boolean {
+  return unlessSystemError(() => lstatSync(path)) !== undefined;
+}
+
+/** Throws {@link BadInput} if one of the paths exists. */
 export function refuseToOverwrite(paths: readonly string[], remedy = "use --force to overwrite it"): void {
-  const existing = paths.filter((path) => unlessSystemError(() => lstatSync(path)) !== undefined);
+  const existing = paths.filter(isTaken);
   if (existing.length > 0) throw new BadInput(existing.map((path) => `${path}: already exists; ${remedy}`));
 }

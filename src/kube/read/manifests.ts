@@ -298,7 +298,7 @@ class ManifestReader {
   /**
    * Adds an object to the result. Identical copies of an object count as one, as with kubectl apply.
    * Differing definitions are an error, except for the kinds in `SHARED_KINDS`, where the last one wins, and for
-   * those of a mesh, where it wins with a warning.
+   * those of a mesh, where it wins with a warning. A StorageClass that was read from a cluster replaces its manifest.
    */
   #keep(object: KubernetesObject, field: Field): void {
     const { name, namespace } = object.metadata;
@@ -315,6 +315,9 @@ class ManifestReader {
       noteUnmodelledFields(object.kind, field, this.#ignored, this.#options.products);
     } else if (SHARED_KINDS.has(object.kind)) {
       this.#seen.set(key, object.kind === "Namespace" ? { ...first, object } : read);
+      noteUnmodelledFields(object.kind, field, this.#ignored, this.#options.products);
+    } else if (object.kind === "StorageClass" && isOfCluster(object) !== isOfCluster(first.object)) {
+      if (isOfCluster(object)) this.#seen.set(key, read);
       noteUnmodelledFields(object.kind, field, this.#ignored, this.#options.products);
     } else if (!isDeepEqual(first.object, object)) {
       const { file, line } = first.field.in("metadata", "name").position();
@@ -341,6 +344,11 @@ const SHARED_KINDS: ReadonlySet<KubernetesObject["kind"]> = new Set([
   "IngressClass",
   "GatewayClass",
 ]);
+
+/** Only an API server gives an object a UID. */
+export function isOfCluster({ metadata }: KubernetesObject): boolean {
+  return metadata.uid !== "";
+}
 
 /** `kubectl cluster-info dump` writes an empty list as `"items": null`. */
 function hasItems({ value }: Field): boolean {

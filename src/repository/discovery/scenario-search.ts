@@ -7,12 +7,14 @@
  * - overlays/loadtest includes overlays/production, which therefore counts as a base.
  * - An Application in examples/ gives charts/shop values that production does not have.
  * - The values of production set only those of subcharts, which the values.yaml of the umbrella chart does not mention.
+ * - The output of `kubectl get nodes` lies in the repository, and would be shared by all stages, or left out with one.
  * - The user names charts/shop, whose values are in environments/production/values.yaml.
  */
 import { posix } from "node:path";
 import type { Omission } from "../../base/problem.ts";
 import { listAt } from "../../base/units/plain-data.ts";
 import type { FileSource } from "../../kube/read/file-source.ts";
+import { isClusterFile } from "../../scenario/init/cluster-files.ts";
 import { environmentOfPath, isOverlayOfStage, isSameEnvironment } from "../../scenario/sources/names.ts";
 import { isExample, isLoadTest, isOtherStage } from "../../scenario/sources/stages.ts";
 import { isInside, isSamePath } from "../../scenario/sources/walk.ts";
@@ -40,7 +42,18 @@ export function scanForScenario(inputs: readonly string[], from: FileSource): Sc
     const names = [...listed, ...vendored];
     return names.length === 0 ? chart : { ...chart, subchartKeys: ["global", ...names] };
   });
-  return { ...scanned, charts, isForScenario: true };
+  const clusterFiles = [...scanned.manifests, ...scanned.unlisted].filter((file) =>
+    isClusterFile(file, from),
+  );
+  const isSource = (file: string): boolean => !clusterFiles.includes(file);
+  return {
+    ...scanned,
+    charts,
+    manifests: scanned.manifests.filter(isSource),
+    unlisted: scanned.unlisted.filter(isSource),
+    accounted: [...scanned.accounted, ...clusterFiles],
+    isForScenario: true,
+  };
 }
 
 /** Returns the folders of the charts that have this one as a subchart, apart from examples. */

@@ -6,6 +6,7 @@ import { passWarning, type Warn } from "../../base/warn.ts";
 import type { KubernetesObject } from "../../kube/api/objects.ts";
 import { Field } from "../../kube/read/field.ts";
 import type { FileSource } from "../../kube/read/files.ts";
+import { isOfCluster } from "../../kube/read/manifests.ts";
 import { NodeGroupReader } from "../../kube/read/node-groups.ts";
 import { formatProblem, Problems } from "../../kube/read/problems.ts";
 import { SIMULATION_LIMITS } from "../../kube/read/size-limits.ts";
@@ -19,6 +20,7 @@ import { isBackupResource } from "../evidence/shown-copies.ts";
 import type { ManifestsEntry } from "../rendered-sources.ts";
 import type { WrittenSource } from "../schema/check-sources.ts";
 import { gapText, type OmittedSource, omittedSourcesOf } from "../sources/omitted-sources.ts";
+import { isClusterFile } from "./cluster-files.ts";
 import type { ReducedInput } from "./copied-gaps.ts";
 import { waitsToCopy } from "./copied-waits.ts";
 import { EXAMPLE } from "./example.ts";
@@ -128,6 +130,13 @@ export function readSource(request: InitRequest, from: FileSource, warn: Warn): 
 
 const PIPED_COPY = `${MANIFESTS_FOLDER}/rendered.yaml`;
 
+/** The pods of other teams and of add-ons take capacity that the survivors of a failure may need. */
+const NO_OTHER_PODS: Guess = {
+  text: "the nodes run only the pods of these manifests",
+  field: "workload.manifests",
+  decidesResult: true,
+};
+
 function readManifests(
   { paths, referenced, root = ".", advise, name, out, strict, sites }: InitRequest,
   from: FileSource,
@@ -165,16 +174,20 @@ function readManifests(
   // The scenario's own warning about such a file follows.
   const isStated = (note: Problem): boolean => entriesFor(note).some(({ affectsVerdict }) => affectsVerdict);
   const { objects, configuration, nodeGroups, describedProvider } = found;
-  // The Nodes of a running cluster are copied like a snapshot, also without their pods.
-  const isOfCluster =
-    isSnapshot(objects) || objects.some(({ kind, metadata }) => kind === "Node" && metadata.uid !== "");
+  const hasRealNodes = objects.some((object) => object.kind === "Node" && isOfCluster(object));
+  // The scenario refers to a repository's manifests, so that runs follow their edits and fixes can patch them.
+  const isBesideSources =
+    objects.some((object) => isWorkload(object) && !isOfCluster(object)) &&
+    found.files.some((file) => isClusterFile(file, from));
+  // Other objects of a running cluster are copied like a snapshot, also without their pods.
+  const isCopied = isSnapshot(objects) || (hasRealNodes && !isBesideSources);
   for (const note of found.notes.filter((problem) => !isStated(problem))) {
     // A copy is reduced. It carries the gaps of the original, but not the causes of other warnings.
-    const isKept = !(isOfCluster || isPiped) || (note.omissions ?? []).length > 0;
+    const isKept = !(isCopied || isPiped) || (note.omissions ?? []).length > 0;
     const isRepeated = isKept && (note.warning !== "otherCommand" || isListed(note));
     passWarning(warn, formatProblem(note), isRepeated ? note : undefined);
   }
-  if (isOfCluster) {
+  if (isCopied) {
     const copied = rendered.length === 0 ? found : findManifests(found.files, from, reading);
     // The copy has the objects that have a topic.
     const omissions = copied.omissions.filter(({ topic }) => topic === undefined);
@@ -185,7 +198,7 @@ function readManifests(
       objects,
       configuration,
       nodeGroups,
-      isCopied: true,
+      isCopied,
       omittedSources,
       files,
       reduced: {
@@ -205,7 +218,7 @@ function readManifests(
   const files = piped.length > 0 ? [{ path: PIPED_COPY, text: reducedCopy(piped, waitsToCopy(found)) }] : [];
   const existingPaths = shortestPaths(
     found.files.filter((file) => file !== "-" && listed.has(file)),
-    searchPaths,
+    [...searchPaths, ...(referenced?.inputs ?? [])],
     out,
     from,
   );
@@ -214,7 +227,11 @@ function readManifests(
     ...files.map(({ path }) => path),
     ...existingPaths.map((path) => relative(out, path).replaceAll("\\", "/")),
   ];
-  const assumptions = [...ofSources, ...(isPiped ? unreadAssumptions(found, found.omissions) : [])];
+  const assumptions = [
+    ...ofSources,
+    ...(isBesideSources ? [NO_OTHER_PODS] : []),
+    ...(isPiped ? unreadAssumptions(found, found.omissions) : []),
+  ];
   return {
     name,
     manifests,

@@ -35,6 +35,13 @@ export function isProductionStage(name: string): boolean {
   return PRODUCTION.test(name) && PRODUCTION.test(wordsOf(name).at(-1) ?? "");
 }
 
+/** `prod-dr` and `init-db-prod` add a purpose to `prod`. `prod-eu` and `eu-prod` add only a place, so they are its peers. */
+export function isVariantOfStage(name: string, stage: string): boolean {
+  const [words = [], common = []] = [name, stage].map((text) => text.toLowerCase().split(/[^a-z0-9]+/));
+  const added = words.filter((word) => !common.includes(word));
+  return common.every((word) => words.includes(word)) && added.some((word) => !isQualifier(word));
+}
+
 /** A check judges such an environment like production, because one more does no harm there. A scenario has only one. */
 export function isLoadTest(name: string): boolean {
   return !PRODUCTION.test(name) && LOAD_TEST.test(wordsOf(name).at(-1) ?? "");

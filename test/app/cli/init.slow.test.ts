@@ -50,7 +50,7 @@ spec:
     expect(created.stderr).toMatch(
       /^left out: shop\/k8s\/broken\.yaml:6:13: spec\.replicas: expected a whole number/m,
     );
-    expect(created.stdout).toContain("next: seatrial run shop/scenario.yaml");
+    expect(created.stdout).toContain(": seatrial run shop/scenario.yaml");
     const { model, replications } = study("shop/scenario.yaml");
     expect([model.name, replications]).toEqual(["shop", 35]);
     expect(model.topology.centres).toHaveLength(3);

@@ -78,7 +78,7 @@ it("prints commands that work without seatrial on the PATH, and keeps them out o
     execFileSync("/bin/sh", ["-c", line], { cwd: root, env: { PATH: "" }, encoding: "utf8" });
   const start = `'${process.execPath}' '${MAIN}'`;
   const init = /(\S+ \S+main\.js'? init .*)/.exec(shell(`${start} run pods.yaml --workers 0 2>&1 || :`));
-  const next = /next: (.*)/.exec(shell(`${init?.[1]} --out new`));
+  const next = /access to the cluster: (.*)/.exec(shell(`${init?.[1]} --out new`));
   expect(shell(`${next?.[1]} --help`)).toContain("main.js run study.yaml");
   const shard = shell(`${start} run scenario.yaml --workers 0 --shard 1/2 --out 'my shards'`);
   await workspace.inFolder("run", "scenario.yaml", "--shard", "2/2", "--out", "my shards");

@@ -1,6 +1,6 @@
 /** Tests which values of `--set` reach a generated scenario. */
 import { expect, it } from "vitest";
-import { valuesToWrite } from "../../../src/app/experiments/init/given-values.ts";
+import { valuesToWrite, withoutCredentials } from "../../../src/app/experiments/init/given-values.ts";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
 import type { Values } from "../../../src/repository/types.ts";
 
@@ -55,4 +55,14 @@ it("names each text of --set, whether it was replaced or written", () => {
 
 it("refuses values from a pipe, to which a scenario cannot refer", () => {
   expect(() => written({ type: "inline", data: { replicas: 3 } })).toThrow(/^--values: /);
+});
+
+it.each([
+  ["replicas=3,hosts={a,b},note=x\\,y,gone=null", "replicas=3,hosts={a,b},note=x\\,y,gone=null"],
+  ["replicas=3,db.password=a\\,b", `replicas=3,db.password=${REPLACED}`],
+  ["url=postgres://shop:hunter2@pg/a\\,b", `url=postgres://shop:${REPLACED}@pg/a\\,b`],
+  ["env[1].name=API_TOKEN,env[1].value=hunter2", `env[1].name=API_TOKEN,env[1].value=${REPLACED}`],
+  ["tokens={a,b}", `tokens={${REPLACED},${REPLACED}}`],
+])("repeats --set %s in a command as %s", (argument, printed) => {
+  expect(withoutCredentials([argument])).toEqual([printed]);
 });

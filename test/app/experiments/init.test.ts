@@ -11,6 +11,7 @@ import { parseScenario } from "../../../src/scenario/scenario.ts";
 import { application } from "../../check/fixes/applications.ts";
 import { object } from "../../check/repository/in-memory.ts";
 import { type Files, repository } from "../../repository/render/support.ts";
+import { eksNode, kubectlList, storageClass } from "./kubectl-output.ts";
 
 const NODE_POOL = `apiVersion: karpenter.sh/v1
 kind: NodePool
@@ -100,6 +101,33 @@ describe("A repository", () => {
     expect(await initIn(files, ["."], { environment: "dev" }).manifests()).toBe(
       '- { kustomization: "../overlays/dev" }',
     );
+  });
+
+  it.each([
+    { names: ["dev", "dev-dr", "prod", "prod-dr"], name: "prod", others: ["prod-dr", "dev", "dev-dr"] },
+    { names: ["demo", "prod-eu"], name: "prod-eu", others: ["demo"] },
+    { names: ["init-production", "production"], name: "production", others: ["init-production"] },
+  ])("with $names gives $name, and names the others", async ({ names, name, others }) => {
+    const { manifests, result } = initIn(overlays(...names), ["."]);
+    expect(await manifests()).toBe(`- { kustomization: "../overlays/${name}" }`);
+    expect((await result).environment).toEqual({ name, others });
+  });
+
+  it.each([[["blue", "green"]], [["eu-prod", "prod"]], [["prod-eu", "prod-tokyo"]], [["demo", "prod-dr"]]])(
+    "with %j needs --environment",
+    async (names) => {
+      await expect(initIn(overlays(...names), ["."]).result).rejects.toThrow("choose one with --environment");
+    },
+  );
+
+  it("of plain manifests gives the folder of production", async () => {
+    const files = {
+      "k8s/dev/web.yaml": WEB,
+      "k8s/prod/web.yaml": application("web", { spec: { replicas: 3 } }),
+    };
+    const { manifests, warnings } = initIn(files, ["."]);
+    expect(await manifests()).toBe('["../k8s/prod"]');
+    expect(warnings).toEqual([]);
   });
 
   it.each([
@@ -365,4 +393,59 @@ it("refuses --set without a chart", async () => {
   await expect(initIn({ "web.yaml": WEB }, ["web.yaml"], { set: ["a=1"] }).result).rejects.toThrow(
     /^--set: .* found 0$/,
   );
+});
+
+describe("The nodes of a running cluster", () => {
+  const CLUSTER = kubectlList([
+    eksNode(1, "a"),
+    eksNode(2, "b"),
+    storageClass("gp3", "ebs.csi.aws.com", true),
+  ]);
+  const STAGES = overlays("prod", "staging");
+
+  it.each(["nodes.yaml", "base/nodes.yaml", "overlays/staging/nodes.yaml", "clusters/eu/nodes.yaml"])(
+    "replace the guesses if %s is named beside its repository",
+    async (path) => {
+      const { file, result, warnings } = initIn({ ...STAGES, [path]: CLUSTER }, [".", path]);
+      expect(await result).toMatchObject({
+        nodes: 0,
+        clusterNodes: 2,
+        clusterStep: undefined,
+        paths: [file],
+      });
+      expect((await result).environment).toEqual({ name: "prod", others: ["staging"] });
+      expect(readFileSync(file, "utf8")).not.toContain(`path: ${path}`);
+      expect(warnings).toEqual([]);
+    },
+  );
+
+  it.each([
+    { stages: ["prod"], path: "nodes.yaml", isUsed: true },
+    { stages: ["prod", "staging"], path: "prod-nodes.yaml", isUsed: true },
+    { stages: ["prod", "staging"], path: "nodes.yaml", isUsed: false },
+    { stages: ["prod"], path: "staging/nodes.yaml", isUsed: false },
+  ])("in $path beside $stages are used without being named: $isUsed", async ({ stages, path, isUsed }) => {
+    const { result } = initIn({ ...overlays(...stages), [path]: CLUSTER }, ["."]);
+    expect((await result).clusterNodes).toBe(isUsed ? 2 : 6);
+  });
+
+  it("are lost by their workloads if they are many in one zone", async () => {
+    const nodes = kubectlList(Array.from({ length: 13 }, (_, index) => eksNode(index, "a")));
+    const { file, result } = initIn({ "web.yaml": WEB, "nodes.yaml": nodes }, ["."]);
+    expect(await result).toMatchObject({ clusterNodes: 13, zones: 1 });
+    expect(readFileSync(file, "utf8")).toMatch(/scope: \{ nodeOf: deployment\/\w+\/web \}/);
+  });
+});
+
+it.each([3, 20])("takes an eksctl file with %d nodes in one zone", async (desiredCapacity) => {
+  const config = {
+    apiVersion: "eksctl.io/v1alpha5",
+    kind: "ClusterConfig",
+    metadata: { name: "main", region: "eu-west-1" },
+    managedNodeGroups: [
+      { name: "apps", instanceType: "m5.large", desiredCapacity, availabilityZones: ["eu-west-1a"] },
+    ],
+  };
+  const { result } = initIn({ "web.yaml": WEB, "eks.yaml": JSON.stringify(config) }, ["."]);
+  expect(await result).toMatchObject({ clusterNodes: desiredCapacity, zones: 1, clusterStep: undefined });
 });

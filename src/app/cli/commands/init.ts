@@ -1,17 +1,15 @@
 /** `seatrial init`: creates a first scenario from a chart, an overlay, manifests, a snapshot or a table of services. */
 
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import type { Command } from "commander";
-import { displayed, withDisplayNames } from "../../../base/display-names.ts";
-import { counted } from "../../../base/text-table.ts";
 import { SCENARIO_FILE } from "../../../scenario/init/starter.ts";
-import { DAMAGED_DATA } from "../../../scenario/init/study/damaged-data.ts";
 import { type InitOptions, initScenario } from "../../experiments/init/init.ts";
 import { EXIT } from "../exit.ts";
 import { withGroupedWarnings } from "../held-warnings.ts";
+import { initScreen } from "../init-screen.ts";
 import { addEncodingOption, addWorkerOptions, collect, strictOption } from "../options.ts";
 import type { Run } from "../program.ts";
-import { commandFor, type Terminal, warningsTo } from "../terminal.ts";
+import { type Terminal, warningsTo } from "../terminal.ts";
 
 const EXAMPLES = `
 Examples:
@@ -24,6 +22,10 @@ Examples:
 
   # Use one environment of a repository, which may have Flux or Argo CD
   seatrial init . --environment prod-eu --out studies/prod-eu
+
+  # Use a repository with the real nodes, zones and StorageClasses
+  kubectl get nodes,storageclasses -o yaml > real-cluster.yaml
+  seatrial init . real-cluster.yaml
 
   # Use the given files and folders
   seatrial init k8s/ redis.yaml
@@ -58,7 +60,7 @@ interface Options extends Pick<InitOptions, "values" | "set" | "environment" | "
 export function defineInitCommand(command: Command, run: Run): void {
   command
     .description(
-      "Creates a scenario that is ready to run. It refers to your chart, overlay or manifests, and has enough nodes for them, traffic for every Service, failures of zones, nodes and links, and an objective to edit. A snapshot keeps its nodes and the placement of its pods. The assumptions are listed. Existing files are never overwritten.",
+      "Creates a scenario that is ready to run. It refers to your chart, overlay or manifests, and has enough nodes for them, traffic for every Service, failures of zones, nodes and links, and an objective to edit. A snapshot keeps its nodes and the placement of its pods. The output of `kubectl get nodes,storageclasses -o yaml` beside the manifests replaces the guessed nodes and classes. The scenario lists its assumptions. Existing files are never overwritten.",
     )
     .argument(
       "[file...]",
@@ -71,7 +73,7 @@ export function defineInitCommand(command: Command, run: Run): void {
     )
     .option(
       "--environment <name>",
-      "the environment of a repository or a table to study (default: its only production)",
+      "the environment of a repository or a table to study (default: the one that is plainly production)",
     )
     .option("-f, --values <file>", "for one chart: a values file, as in Helm (repeatable)", collect)
     .option("--set <key=value>", "for one chart: values, as in Helm (repeatable)", collect)
@@ -89,7 +91,7 @@ export function defineInitCommand(command: Command, run: Run): void {
 }
 
 async function init(files: readonly string[], options: Options, terminal: Terminal): Promise<number> {
-  const { paths, nodes, zones, objects, services, assumptions, displayNames } = await initScenario(files, {
+  const scenario = await initScenario(files, {
     out: options.out,
     sites: options.sites,
     values: options.values,
@@ -100,34 +102,6 @@ async function init(files: readonly string[], options: Options, terminal: Termin
     warn: warningsTo(terminal),
     onStart: (name) => terminal.status(`${name}: writing the scenario …`),
   });
-  for (const path of paths) terminal.out(path);
-  const list = (title: string, some: typeof assumptions): void => {
-    if (some.length > 0) terminal.out(title);
-    for (const { text, line } of some)
-      terminal.out(
-        `  ${withDisplayNames(displayNames, () => displayed(text))}${line === undefined ? "" : ` (line ${line})`}`,
-      );
-  };
-  list(
-    "Assumed:",
-    assumptions.filter(({ isPlaceholder }) => !isPlaceholder),
-  );
-  list(
-    "Placeholders to replace:",
-    assumptions.filter(({ isPlaceholder }) => isPlaceholder).sort((a, b) => (a.line ?? 0) - (b.line ?? 0)),
-  );
-  const damaged = paths.find((path) => basename(path) === `${DAMAGED_DATA.name}.yaml`);
-  if (options.sites && damaged !== undefined) {
-    terminal.out(`${basename(damaged)} has objectives and placeholders of its own. It asks:`);
-    terminal.out(`  ${DAMAGED_DATA.question}`);
-  }
-  const counts = [
-    ...(nodes === 0
-      ? []
-      : [`${counted(nodes, "node")} in ${counted(zones, options.sites ? "centre" : "zone")}`]),
-    counted(objects, "object"),
-    `${counted(services, "Service")} with traffic`,
-  ];
-  terminal.out(`${counts.join(", ")}; next: ${commandFor(terminal, ["run", paths[0] ?? ""])}`);
+  for (const line of initScreen(scenario, options.sites !== undefined, terminal)) terminal.out(line);
   return EXIT.success;
 }

@@ -11,6 +11,7 @@
 import { posix } from "node:path";
 import { PRODUCTION } from "../../../base/check/production-name.ts";
 import { listText } from "../../../base/words.ts";
+import { plainProductionAmong } from "../../../check/production.ts";
 import { unknownValue, type Warn } from "../../../experiments/input/bad-input.ts";
 import type { YamlDocument } from "../../../kube/read/yaml-document.ts";
 import { textAt } from "../../../repository/deployers/context.ts";
@@ -93,7 +94,7 @@ async function sourceAsDeployed(
   const { root } = deployments.repository;
   const all = deployments.all.filter(({ release }) => includesSource(release, bare.source));
   const environments = [...new Set(all.flatMap(namesOf))];
-  const meant = meantAmong(all, bare, root, search);
+  const meant = inPlainProduction(meantAmong(all, bare, root, search), search);
   const changing = meant.filter(({ release }) => isChangedByDeployer(release, bare));
   const values = lastValuesOf(bare.source);
   const isNeeded = search.isUndecided || (await needsDeployers(bare, meant, all, deployments));
@@ -145,6 +146,14 @@ function meantAmong(
   const using = candidates.filter(({ release }) => usesValues(release, chosenValues));
   // A file on the command line that no deployer uses takes the place of what production has.
   return using.length === 0 && hasGivenValues && isProduction ? candidates : using;
+}
+
+function inPlainProduction(
+  meant: readonly DeployedRelease[],
+  { name }: DeployerSearch,
+): readonly DeployedRelease[] {
+  const plain = plainProductionAmong([...new Set(meant.map(({ environment }) => environment))], name);
+  return meant.filter(({ environment }) => plain === undefined || environment === plain);
 }
 
 /**

@@ -40,6 +40,27 @@ export function severalEnvironments(input: string, production: readonly Environm
   ]);
 }
 
+/** The environment that `init` has taken, although the user has not named it. */
+export interface EnvironmentChoice {
+  readonly name: string;
+  /** The other stages, starting with those that may be production too. */
+  readonly others: readonly string[];
+}
+
+/** Returns nothing if there is no other stage. A folder that no stage claims is none, although it is an environment. */
+export function choiceAmong(
+  chosen: Environment,
+  all: readonly Environment[],
+  root: string,
+): EnvironmentChoice | undefined {
+  const stages = all
+    .filter(({ name, releases }) => releases.some((release) => nameOf(release, root) === name))
+    .map(({ name }) => name)
+    .filter((name) => name !== chosen.name);
+  const others = stages.toSorted((a, b) => Number(PRODUCTION.test(b)) - Number(PRODUCTION.test(a)));
+  return others.length === 0 ? undefined : { name: chosen.name, others };
+}
+
 /** States which environment is studied. `isGuessed` is set if the user has not chosen it among several. */
 export function choiceOf({ name, releases }: Environment, root: string, isGuessed: boolean): Guess[] {
   // A folder such as k8s/loadtest gives its environment no name.

@@ -16,7 +16,7 @@ import { mergePatch, parseValues, textAt } from "../../../repository/deployers/c
 import { valuesFilesIn } from "../../../repository/discovery/chart-roots.ts";
 import { entriesBelow, isScalar } from "../../../repository/fixes/data.ts";
 import { mayDecideFindings, PLACEHOLDER } from "../../../repository/render/placeholders.ts";
-import { withSetValues } from "../../../repository/set-values.ts";
+import { assignmentsIn, withSetValues } from "../../../repository/set-values.ts";
 import type { ChartSource } from "../../../repository/types.ts";
 
 const REPLACEMENT = "credential-left-out-by-seatrial";
@@ -70,6 +70,21 @@ export function valuesToWrite(
     );
   const required = entriesBelow(placeholders).filter(({ value }) => !isMapping(value));
   return mappingAt(required.reduce((all, { path, value }) => withValue(all, path, value), values));
+}
+
+/** Returns the arguments of `--set` for a command that is printed. It gives the same scenario, which has no credentials either. */
+export function withoutCredentials(set: readonly string[]): string[] {
+  const values = set.reduce<unknown>((data, argument) => withSetValues(data, argument), {});
+  const safeAssignment = ({ text, key }: { text: string; key: string }): string => {
+    const leaves = entriesBelow(withSetValues({}, text)).filter(
+      ({ value }) => isScalar(value) && value !== null,
+    );
+    const safe = leaves.map(({ path, value }) => withoutCredential(value, path, values));
+    if (leaves.every(({ value }, index) => value === safe[index])) return text;
+    const items = safe.map((value) => String(value).replace(/[\\,{}]/g, "\\$&")).join(",");
+    return text.startsWith(`${key}={`) ? `${key}={${items}}` : `${key}=${items}`;
+  };
+  return set.map((argument) => assignmentsIn(argument).map(safeAssignment).join(","));
 }
 
 function withoutCredential(value: unknown, path: YamlPath, values: unknown): unknown {

@@ -6,11 +6,13 @@ import { type DisplayNames, displayNamesIn } from "../../../base/display-names.t
 import { projectDisplayName, projectName } from "../../../experiments/import/names.ts";
 import type { ImportedScenario } from "../../../experiments/import/write-scenario.ts";
 import { BadInput } from "../../../experiments/input/bad-input.ts";
-import { refuseToOverwrite, userFiles, writeFiles } from "../../../experiments/input/files.ts";
+import { isPiped, refuseToOverwrite, userFiles, writeFiles } from "../../../experiments/input/files.ts";
 import type { AdviseOnSource } from "../../../kube/read/unrendered-sources.ts";
 import { generateScenario } from "../../../scenario/init/generate.ts";
 import { SCENARIO_FILE } from "../../../scenario/init/starter.ts";
 import { parseSites } from "../../../scenario/init/study/sites.ts";
+import type { ClusterStep } from "./cluster-step.ts";
+import type { EnvironmentChoice } from "./environments.ts";
 import type { InitSourceOptions } from "./sources.ts";
 
 export interface InitOptions extends InitSourceOptions {
@@ -37,6 +39,13 @@ export interface InitializedScenario extends ImportedScenario {
   /** The guesses in the scenario, each with the line at which it can be corrected. */
   readonly assumptions: readonly Assumption[];
   readonly displayNames?: DisplayNames;
+  /** The number of nodes, whether they are generated or given. */
+  readonly clusterNodes: number;
+  /** Set for a table of services or a study of sites. Its assumptions show how the input was understood. */
+  readonly isDesign: boolean;
+  readonly environment?: EnvironmentChoice | undefined;
+  /** How to replace the guessed nodes or StorageClasses with those of the running cluster. */
+  readonly clusterStep?: ClusterStep | undefined;
 }
 
 /** A chart or a kustomization is left unrendered only beside plain manifests, or for lack of a program. */
@@ -76,7 +85,7 @@ export async function initScenario(
   const from = userFiles();
   // The help and the other commands do not need the modules of the check.
   const { withReferencedSources } = await import("./sources.ts");
-  const input = await withReferencedSources(paths, from, {
+  const { choice, ...input } = await withReferencedSources(paths, from, {
     name,
     out,
     strict,
@@ -98,12 +107,22 @@ export async function initScenario(
   onNodes?.();
   const { files, source, starter, compiled } = generated;
   refuse(files.map(({ path }) => path));
+  const clusterNodes = compiled.model.topology.nodes.filter(
+    ({ joinsAtUs }) => joinsAtUs === undefined,
+  ).length;
+  const isDesign = sites !== undefined || source.table !== undefined;
+  // A pipe cannot be read again, and neither a design nor the sample shop has a cluster.
+  const hasCluster = !isDesign && files.length === 1 && !paths.some(isPiped);
+  const { clusterStepFor } = await import("./cluster-step.ts");
   return {
     paths: writeFiles(out, files),
-    nodes:
-      starter.facts.layout === undefined
-        ? 0
-        : compiled.model.topology.nodes.filter(({ joinsAtUs }) => joinsAtUs === undefined).length,
+    clusterNodes,
+    isDesign,
+    environment: choice,
+    clusterStep: hasCluster
+      ? clusterStepFor(starter.facts, paths, { out, strict, values, set, environment })
+      : undefined,
+    nodes: starter.facts.layout === undefined ? 0 : clusterNodes,
     zones: starter.facts.zones.length,
     objects: source.objects.length,
     services: compiled.model.traffic.length,

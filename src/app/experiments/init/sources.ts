@@ -2,8 +2,8 @@
  * Finds the charts and overlays among the paths of `seatrial init`, and renders them as the scenario will.
  *
  * A check judges every environment of a repository, but a scenario is about one cluster. Each path is therefore searched as
- * `seatrial check` searches it, with the additions in discovery/scenario-search.ts, and must have one production environment,
- * unless `--environment` chooses. The paths that the user names together run together. A path with nothing to render is read as
+ * `seatrial check` searches it, with the additions in discovery/scenario-search.ts, and must have one environment that is plainly
+ * production, unless `--environment` chooses. The paths that the user names together run together. A path with nothing to render is read as
  * plain manifests, and so is one that has readable manifests but cannot be rendered. A chart or an overlay that Flux or Argo CD
  * changes is replaced by its deployer (deployers.ts).
  *
@@ -20,6 +20,7 @@ import { type CheckConfig, NO_CONFIG } from "../../../check/config.ts";
 import { type GuessedSource, guessSources } from "../../../check/init/sources.ts";
 import { openCheckFiles } from "../../../check/open-check.ts";
 import { folderOf, openEnvironments, placesOf } from "../../../check/open-environments.ts";
+import { plainProductionAmong } from "../../../check/production.ts";
 import { BadInput, unknownValue, type Warn } from "../../../experiments/input/bad-input.ts";
 import { DEFAULT_KUBERNETES_VERSION } from "../../../kube/api/version.ts";
 import type { FileSource, RenderingProblem } from "../../../kube/read/file-source.ts";
@@ -32,6 +33,7 @@ import type { EnvironmentPart } from "../../../repository/deployments.ts";
 import { valuesFilesIn } from "../../../repository/discovery/chart-roots.ts";
 import { chartField, isOtherJson, normalised, scan } from "../../../repository/discovery/scan.ts";
 import { sourceFolder } from "../../../repository/environments.ts";
+import { hasMixedPaths } from "../../../repository/exclusions.ts";
 import { identityOf } from "../../../repository/fixes/data.ts";
 import { defaultsOf } from "../../../repository/fixes/other-readers.ts";
 import { rootOf } from "../../../repository/fixes/verify.ts";
@@ -39,6 +41,7 @@ import { isAmong } from "../../../repository/given-sources.ts";
 import type { RenderedRepository } from "../../../repository/repository.ts";
 import { renderScenarioSource, UNNAMED } from "../../../repository/scenario-sources.ts";
 import type { Environment, Release, Source } from "../../../repository/types.ts";
+import { isClusterFile } from "../../../scenario/init/cluster-files.ts";
 import { findManifests } from "../../../scenario/init/manifests.ts";
 import type { Guess } from "../../../scenario/init/part.ts";
 import { canBeStudied, type InitRequest, type ReferencedSources } from "../../../scenario/init/source.ts";
@@ -48,10 +51,13 @@ import { mapPaths } from "../../../scenario/paths.ts";
 import { source as sourceSchema, type WrittenSource } from "../../../scenario/schema/check-sources.ts";
 import { withExcuses } from "../../../scenario/sources/excuses.ts";
 import { isSamePath } from "../../../scenario/sources/walk.ts";
+import { unnamedClusterFiles } from "./cluster-files.ts";
 import { asDeployed, type Deployed, NOT_DEPLOYED } from "./deployers.ts";
 import {
   areVariantsOfOneChart,
+  choiceAmong,
   choiceOf,
+  type EnvironmentChoice,
   hasDeployers,
   isManifestsBesideCharts,
   isPlain,
@@ -70,7 +76,7 @@ export interface InitSourceOptions {
   readonly values?: readonly string[] | undefined;
   /** Further values of the only chart, each as the argument of Helm's `--set`. */
   readonly set?: readonly string[] | undefined;
-  /** The environment of a repository to study. Default: the only one that is production. */
+  /** The environment of a repository to study. Default: the one that is plainly production. */
   readonly environment?: string | undefined;
 }
 
@@ -81,6 +87,8 @@ interface Search extends InitSourceOptions, EncodingOption {
   readonly warn: Warn;
   /** Set if the chart gets values from the command line, also while they are left out to find its values files. */
   readonly hasGivenValues?: boolean;
+  /** The files with the Nodes of a cluster that the search of the path has found, unless the user has named one. */
+  readonly clusterFiles?: readonly string[];
 }
 
 /** What one path contributes. */
@@ -91,6 +99,7 @@ interface PathContent {
   readonly assumptions?: readonly Guess[];
   readonly unread?: readonly Omission[];
   readonly environments?: readonly string[];
+  readonly choice?: EnvironmentChoice | undefined;
   readonly repository?: RenderedRepository;
 }
 
@@ -101,7 +110,7 @@ export async function withReferencedSources(
   paths: readonly string[],
   from: FileSource,
   search: Search,
-): Promise<Pick<InitRequest, "paths" | "referenced" | "root">> {
+): Promise<Pick<InitRequest, "paths" | "referenced" | "root"> & Pick<PathContent, "choice">> {
   const { values = [], set = [], environment, encoding, name, warn } = search;
   const inputs = paths.length === 0 ? ["."] : [...new Set(paths)];
   const scans = new Map(inputs.map((input) => [input, scan([input], from)]));
@@ -112,25 +121,36 @@ export async function withReferencedSources(
     const flag = values.length > 0 ? "--values" : "--set";
     throw new BadInput([`${flag}: expected the path of one chart, found ${count}`]);
   }
+  // Such a file may lie anywhere, so it does not show where the repository is.
+  const isNamedCluster = (input: string): boolean => inputs.length > 1 && isClusterFile(input, from);
+  const ofRepository = inputs.filter((input) => !isNamedCluster(input));
+  const folders = ofRepository.filter((input) => input !== "-").map((input) => folderOf(input, from));
+  const { root } = repositoryRoot(folders, from, from.folder ?? ".");
   const config = configOf(
-    inputs,
+    ofRepository,
     from,
     [...scans.values()].some(({ needsRendering }) => needsRendering),
   );
   const contents: PathContent[] = [];
   for (const input of inputs) {
+    const { needsRendering, manifests, unlisted } = present(scans.get(input), "each input is scanned");
     const isSearched =
-      scans.get(input)?.needsRendering === true ||
+      needsRendering ||
+      (from.list(input) !== undefined && hasMixedPaths(manifests, { root, inputs: [normalised(input)] })) ||
       config.sources.some((source) => isAmong(source, [input])) ||
       (environment !== undefined && from.list(input) !== undefined);
     const ofInput = withChart.includes(input)
       ? { ...search, hasGivenValues: hasValues }
       : { ...search, values: [], set: [] };
-    contents.push(isSearched ? await contentWithSet(input, from, config, ofInput) : { paths: [input] });
+    const candidates = isSearched && ofRepository.length === inputs.length ? [...manifests, ...unlisted] : [];
+    const clusterFiles = candidates.filter((file) => isClusterFile(file, from));
+    contents.push(
+      isSearched
+        ? await contentWithSet(input, from, config, { ...ofInput, clusterFiles })
+        : { paths: [input] },
+    );
   }
   const known = [...new Set(contents.flatMap(({ environments = [name] }) => environments))];
-  const folders = inputs.filter((input) => input !== "-").map((input) => folderOf(input, from));
-  const { root } = repositoryRoot(folders, from, from.folder ?? ".");
   const hasRepository = contents.some(({ repository }) => repository !== undefined);
   // A table of services can have environments too, and its reader checks the name.
   if (!hasRepository && inputs.some((input) => isTable(input, from, { encoding }))) return { paths, root };
@@ -165,6 +185,7 @@ export async function withReferencedSources(
   return {
     paths: remaining,
     root,
+    choice: contents.find(({ choice }) => choice !== undefined)?.choice,
     referenced: { inputs, entries, assumptions: [...assumptions, ...ofAddOns], documents, unread },
   };
 }
@@ -231,7 +252,8 @@ async function contentOf(
       repository,
     );
     const named = [...required, ...environments].filter(({ name }) => name === environment).slice(0, 1);
-    const [chosen, ...rivals] = named.length > 0 ? named : production;
+    const plain = plainProductionAmong(production, name);
+    const [chosen, ...rivals] = named.length > 0 ? named : plain === undefined ? production : [plain];
     const isUndecided = rivals.length > 0;
     const deployed =
       chosen === undefined || isListed || (isUndecided && !areVariantsOfOneChart(production))
@@ -263,13 +285,17 @@ async function contentOf(
     const content = await contentOfChoice(kept, deployed, isGuessed, input, from, search);
     const studied = [chosen, ...deployed.parts.map((part) => part.environment)];
     const isUsed = (file: string): boolean => deployed.parts.some((part) => part.repository.isUsed(file));
+    const cluster = unnamedClusterFiles(search.clusterFiles ?? [], chosen.name, repository, input);
     const unread = [
       ...content.unread,
+      ...cluster.unread,
       ...otherSources(studied, repository),
       ...(opened.unread ?? []).filter(({ subject }) => !isUsed(subject)),
     ];
     return {
       ...content,
+      paths: [...content.paths, ...cluster.paths],
+      choice: isGuessed && !isUndecided ? choiceAmong(chosen, environments, repository.root) : undefined,
       unread: withExcuses(unread, placesOf(studied, [input])),
       assumptions: [
         ...content.assumptions,

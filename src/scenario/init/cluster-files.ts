@@ -1,0 +1,24 @@
+/** Recognises the output of `kubectl get nodes,storageclasses`, which describes the cluster in which a repository runs. */
+import { listAt, textAt } from "../../base/units/plain-data.ts";
+import type { FileSource } from "../../kube/read/file-source.ts";
+import { readDocuments } from "../../kube/read/json-documents.ts";
+import { Problems } from "../../kube/read/problems.ts";
+
+const KINDS = ["Node", "StorageClass"];
+
+/** Whether the file has the Nodes of a running cluster, and otherwise only StorageClasses. */
+export function isClusterFile(file: string, from: FileSource): boolean {
+  if (!/\.(?:ya?ml|json)$/.test(file) || from.list(file) !== undefined) return false;
+  // This is asked about every manifest of a repository, so most are ruled out without parsing them.
+  if (!file.endsWith(".json") && !/\bkind"?: "?Node\b/.test(from.readFile(file) ?? "")) return false;
+  let hasNode = false;
+  // A snapshot in JSON may be huge. Its items are streamed, and the first of another kind ends the search.
+  for (const { data } of readDocuments(file, from, new Problems())) {
+    const objects = textAt(data, "kind") === "List" ? listAt(data, "items") : [data];
+    if (objects.some((object) => !KINDS.includes(textAt(object, "kind")))) return false;
+    hasNode ||= objects.some(
+      (object) => textAt(object, "kind") === "Node" && textAt(object, "metadata", "uid") !== "",
+    );
+  }
+  return hasNode;
+}
