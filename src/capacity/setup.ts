@@ -17,7 +17,7 @@ import { replicaRules } from "../placement/pools/replica-rules.ts";
 import { loadPolicy } from "../policies/load.ts";
 import { registryWith } from "../policies/registry.ts";
 import { assumedDisks } from "../scenario/compile/assumed-disks.ts";
-import { hasAssumedObjectives } from "../scenario/init/parts/traffic.ts";
+import { hasAssumedObjectives } from "../scenario/init/parts/objectives.ts";
 import { isTopologyGuessed } from "../scenario/inventory/simulated.ts";
 import { hasSeveralClusters } from "../scenario/schema/clusters.ts";
 import type { Scenario } from "../scenario/schema/scenario.ts";

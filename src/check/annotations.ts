@@ -11,9 +11,9 @@ import type { YamlDocument } from "../kube/read/yaml-document.ts";
 import { controllerOf } from "../kube/rules/snapshot/controllers.ts";
 import { subjectOf, workloadKindOf } from "../kube/rules/workload-kinds.ts";
 import { ownerFinder } from "../remedies/manifests/owners.ts";
+import { ANNOTATED_PLACES, ANNOTATION_IMPORTANCE } from "../scenario/importance/stated.ts";
 import { readObjects } from "./cluster.ts";
 import { type AcceptedPattern, oneLine } from "./config.ts";
-import { ANNOTATED_PLACES, ANNOTATION_IMPORTANCE } from "./importance/stated.ts";
 import { RULE_NAMES } from "./rules/list.ts";
 import { manifestsIn } from "./unread.ts";
 

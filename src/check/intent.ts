@@ -7,9 +7,10 @@ import { isAtLeast } from "../base/check/review.ts";
 import { parseSubject } from "../base/metrics/subject.ts";
 import { initialPodCount } from "../kube/rules/desired-pods.ts";
 import { isWorkload, subjectOf } from "../kube/rules/workload-kinds.ts";
+import { statedFinder } from "../scenario/importance/stated.ts";
 import type { CheckedCluster } from "./cluster.ts";
 import { type Grouping, minimumReplicas } from "./groups.ts";
-import { statedFinder } from "./importance/stated.ts";
+import { fieldsBySubject } from "./importance/input.ts";
 import { objectiveMisses } from "./rules/objective-missed.ts";
 import type { AllOutcomes } from "./rules/rule.ts";
 import type { Defect, Symptom } from "./trials/types.ts";
@@ -25,8 +26,9 @@ export function intentFinder(
   outcomes: AllOutcomes,
 ): IntentOf {
   if (settings.gate !== "intent") return () => undefined;
+  const fields = fieldsBySubject(cluster);
   // An entry that was guessed long ago must not silence an annotation.
-  const finders = [settings.importance ?? [], []].map((entries) => statedFinder(entries, cluster));
+  const finders = [settings.importance ?? [], []].map((entries) => statedFinder(entries, fields));
   const isImportant = (subject: string): boolean =>
     finders.some(
       (statedFor) => (statedFor([subject]) ?? statedFor(backends.get(subject) ?? []))?.level === "critical",

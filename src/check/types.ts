@@ -4,7 +4,6 @@ import type {
   CheckResult,
   Finding,
   Gate,
-  ImportanceLevel,
   Location,
   Severity,
   TrialKind,
@@ -15,6 +14,7 @@ import type { Micros } from "../base/units/time.ts";
 import type { TextFile } from "../kube/read/texts.ts";
 import type { YamlDocument } from "../kube/read/yaml-document.ts";
 import type { ObjectField } from "../remedies/manifests/edits.ts";
+import type { StatedImportance } from "../scenario/importance/stated.ts";
 import type { ClusterFacts, OwnSettings } from "../scenario/init/facts.ts";
 import type { SlowStart } from "./trials/types.ts";
 
@@ -40,12 +40,6 @@ export interface CheckSettings extends OwnSettings {
   /** Nodes that are added to every zone, to try spare capacity as a fix. Each is a copy of the zone's largest node. */
   readonly spareNodesPerZone?: number;
   readonly slowStarts?: readonly SlowStart[];
-}
-
-export interface StatedImportance extends Location {
-  /** A Service or workload as `KIND/NAMESPACE/NAME`, in which `*` matches any text. */
-  readonly of: string;
-  readonly level: ImportanceLevel;
 }
 
 /** How long the clients of some Services keep a connection to a lost pod. */

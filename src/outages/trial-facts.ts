@@ -7,6 +7,7 @@ import {
   type FailureSelector,
   selects,
 } from "../base/failures/failure-selectors.ts";
+import type { InternalService } from "../base/service-roles.ts";
 import { isStep } from "../base/step-kinds.ts";
 import { type Micros, SECOND } from "../base/units/time.ts";
 import { storeRulesOf } from "../cluster/applications/rules/places.ts";
@@ -16,7 +17,7 @@ import { clusterOfNode } from "../cluster/model/clusters.ts";
 import { cachesOf } from "../cluster/model/data.ts";
 import type { FailureModel } from "../cluster/model/failures.ts";
 import type { ActorModel } from "../cluster/model/manual-actions.ts";
-import type { Model } from "../cluster/model/model.ts";
+import type { Model, ScenarioModel } from "../cluster/model/model.ts";
 import { type RequirementsModel, requiredCapacity } from "../cluster/model/requirements.ts";
 import { gracePeriodsOf } from "../cluster/results/grace-periods.ts";
 import { emptyTurnOf, separateFailuresOf } from "../experiments/statistics/failure-runs.ts";
@@ -52,6 +53,7 @@ export interface TrialFacts {
   readonly graceUs?: Micros;
   /** The Services that users call, such as `service/shop/web`. The most important comes first. */
   readonly entryServices: readonly string[];
+  readonly internalServices?: readonly InternalService[];
   /** The applications that serve by a quorum or through a primary. */
   readonly applications?: readonly string[];
   /** The data stores that may lose writes. */
@@ -124,8 +126,9 @@ export interface FailureFacts {
   readonly untestedStores: readonly string[];
 }
 
-export function trialFactsOf(compiled: ModelWithEvidence): TrialFacts {
+export function trialFactsOf(compiled: ModelWithEvidence & Pick<ScenarioModel, "serviceRoles">): TrialFacts {
   const { model } = compiled;
+  const { entry = [], internal = [] } = compiled.serviceRoles ?? {};
   const waysBack = waysBackIn(model);
   const runbookTimes = runbookTimesIn(model);
   const unfencedReturns = unfencedReturnsIn(model);
@@ -137,7 +140,8 @@ export function trialFactsOf(compiled: ModelWithEvidence): TrialFacts {
     separateFailures: separateFailuresOf(model),
     ...emptyTurnOf(model),
     graceUs: Math.max(...gracePeriodsOf(model)),
-    entryServices: entryServicesOf(model),
+    entryServices: entry,
+    ...(internal.length > 0 && { internalServices: internal }),
     applications: storeRulesOf(model).map(({ name }) => name),
     caches: cachesOf(model),
     hasFixedNodes: model.clusters === undefined && model.autoscaling?.nodes === undefined,
@@ -154,14 +158,6 @@ export function trialFactsOf(compiled: ModelWithEvidence): TrialFacts {
     simplifications: simplificationFactsOf(compiled),
     ...(model.failures.some(({ sampleOf }) => sampleOf) && { selection: machinesTried(model) }),
   };
-}
-
-function entryServicesOf({ traffic, discovery }: Model): string[] {
-  const subjectFor = ({ namespace, service }: { namespace: string; service: string }): string =>
-    `service/${namespace}/${service}`;
-  const called = new Set(discovery?.calls.map(subjectFor));
-  const exposed = traffic.filter(({ inCluster }) => !inCluster).map(subjectFor);
-  return exposed.length > 0 ? exposed : traffic.map(subjectFor).filter((service) => !called.has(service));
 }
 
 function requiredRecovery(

@@ -12,7 +12,7 @@ import { withTimeToStart } from "../../src/capacity/running-cluster.ts";
 import { setUpPlan } from "../../src/capacity/setup.ts";
 import { openScenario } from "../../src/experiments/input/open-scenario.ts";
 import type { Survival } from "../../src/outages/survivals.ts";
-import { objectivePart } from "../../src/scenario/init/parts/traffic.ts";
+import { objectivePart } from "../../src/scenario/init/parts/objectives.ts";
 import { Workspace } from "../app/cli/harness.ts";
 import { nodePool, workloadOf, writeScenario } from "../small-scenario.ts";
 import { simulateOneSeed } from "./one-seed.ts";

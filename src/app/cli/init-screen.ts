@@ -14,6 +14,7 @@ import type { InitializedScenario } from "../experiments/init/init.ts";
 import { commandFor, type Terminal } from "./terminal.ts";
 
 const ASSUMPTIONS_MAX = 4;
+const NO_SERVICE = "No Service with pods was found, so the scenario cannot show what users notice.";
 const OTHER_ENVIRONMENTS_MAX = 8;
 const GUESSED = { nodes: ["nodes", "zones"], storageclasses: ["StorageClasses"] } as const;
 
@@ -23,6 +24,7 @@ export function initScreen(scenario: InitializedScenario, hasSites: boolean, ter
   const counts = countsText(scenario, hasSites);
   const damaged = paths.map((path) => basename(path)).find((name) => name === `${DAMAGED_DATA.name}.yaml`);
   return [
+    ...(scenario.services === 0 ? [NO_SERVICE] : []),
     ...paths,
     ...(environment === undefined ? [] : wrapped(environmentText(environment), terminal.width, "  ")),
     ...withDisplayNames(displayNames, () => assumptionLines(scenario)),

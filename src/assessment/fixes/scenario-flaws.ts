@@ -96,7 +96,7 @@ export function uncoveredHarmsIn(results: VersionResults): Flaw[] {
     results.model.failures.some(({ name, kind }) => name === failure && hasTrait(kind, "partitionsNetwork"));
   const harms = [
     ...uncovered.filter((reason) => !isUnderPartition(reason)),
-    ...reasons.filter(({ kind }) => kind === "uncoveredOutage"),
+    ...reasons.filter(({ kind }) => kind === "uncoveredOutage" || kind === "internalHarm"),
   ];
   return flawsOfReasons(harms, results).map((flaw) => ({ ...flaw, needs: () => [] }));
 }
@@ -119,7 +119,7 @@ export function threatensObjective({ kind }: Reason): boolean {
 
 /** Only the user can say, with an objective, whether such a harm is too large. No change is made for it. */
 export function isUnboundedHarm({ kind }: Reason): boolean {
-  return kind === "dataLoss" || kind === "uncoveredOutage";
+  return kind === "dataLoss" || kind === "uncoveredOutage" || kind === "internalHarm";
 }
 
 /** Whether the result assumes that a setting does no harm, and a fix can take that setting away. */

@@ -20,6 +20,8 @@ export function harmKindOf(reason: Reason): DiagnosedHarm | undefined {
     case "runTooShort":
       if (reason.about === "objective") return kindOfMetric(reason.metric);
       return reason.about === "requirement" ? kindOfHarm(reason.harm) : undefined;
+    case "internalHarm":
+      return harmKindOf(reason.reason);
     case "dataLoss":
       return "data";
     case "wasDown":

@@ -9,7 +9,8 @@
  * 1. Each verdict that is not a plain pass gives a reason, and so does each miss of `spec.requirements`.
  * 2. The outcome's own reasons are added, except those that the requirements make irrelevant.
  * 3. The objectives also serve as a yardstick for other Services (long-outages.ts) and for smaller losses (lost-parts.ts).
- * 4. The reason with the highest rank (reasons.ts) decides the result. Without any reason, the result is `met`.
+ * 4. The harm to an internal Service counts for less, or not at all (internal-services.ts).
+ * 5. The reason with the highest rank (reasons.ts) decides the result. Without any reason, the result is `met`.
  *
  * For example, `web` has an RTO objective of 240 seconds:
  * - It recovers in 60 seconds. Its outage is a reason in the outcome, but the objective bounds it. The status is `pass`.
@@ -28,6 +29,7 @@ import type { Objective } from "../../scenario/objectives.ts";
 import { isCovered } from "./coverage.ts";
 import { harmKindOf } from "./harm-kind.ts";
 import type { JudgedHarm } from "./harms.ts";
+import { withInternalServices } from "./internal-services.ts";
 import {
   calleeOutagesField,
   type EndedServiceOutage,
@@ -132,8 +134,11 @@ export function reasonsFor(outcome: PolicyOutcome, requirements: Requirements): 
   const reasons = ranked([
     ...verdicts.flatMap((verdict) => reasonOfVerdict(verdict, outcome) ?? []),
     ...unmetRequirements(outcome, requirements),
-    ...relevant,
-    ...longOutageReasons(outcome, requirements.objectives),
+    ...withInternalServices(
+      [...relevant, ...longOutageReasons(outcome, requirements.objectives)],
+      objectivesUnder(outcome, requirements.objectives),
+      requirements,
+    ),
     ...partReasons(outcome, requirements.objectives),
   ]);
   return failure === undefined ? reasons : reasons.map((reason) => ({ ...reason, failure }));

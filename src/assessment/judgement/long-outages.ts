@@ -145,7 +145,7 @@ function objectivesFor(
   );
 }
 
-function longestRtoSeconds(objectives: readonly Objective[]): number | undefined {
+export function longestRtoSeconds(objectives: readonly Objective[]): number | undefined {
   const bounds = objectives.flatMap(({ metric, atMost }) => (metric === "rto" ? (atMost ?? []) : []));
   return bounds.length === 0 ? undefined : Math.max(...bounds);
 }

@@ -165,6 +165,8 @@ const TABLE = {
   doubtfulChoice: { result: "warn", always: true },
   /** Some input that can matter is not simulated. Follow the remedy of the gap, or accept it with `ignores`. */
   unmodelled: { result: "warn", always: true },
+  /** An internal Service is harmed, and the input does not show who needs it. List its caller, or mark it as auxiliary. */
+  internalHarm: { result: "warn", isHarm: true },
 } as const satisfies Record<string, ReasonRule>;
 
 export type ReasonKind = keyof typeof TABLE;
@@ -239,6 +241,28 @@ interface ReasonDetails {
   /** `isMinor` is set if the pods only wait for a repair. */
   obstacle: { readonly condition: ConditionName; readonly isMinor?: true };
   unchallenged: UnchallengedCause;
+  /** `reason` is the one that a Service with users would have. */
+  internalHarm: { readonly reason: InternalHarm };
+}
+
+/** The harms to a Service or its workloads that count only as far as somebody needs it. */
+const INTERNAL_HARM_KINDS = [
+  "wasDown",
+  "openOutage",
+  "overload",
+  "lastingOutage",
+  "longOutage",
+  "uncoveredOutage",
+  "badState",
+  "obstacle",
+] as const satisfies readonly ReasonKind[];
+
+export type InternalHarm = Reason<(typeof INTERNAL_HARM_KINDS)[number]>;
+
+/** A store without a quorum accepts no writes from any client, so that is no harm of one Service. */
+export function isInternalHarm(reason: Reason): reason is InternalHarm {
+  const kinds: readonly ReasonKind[] = INTERNAL_HARM_KINDS;
+  return kinds.includes(reason.kind) && fullKindOf(reason) !== "lastingOutage/quorum";
 }
 
 /**

@@ -1,5 +1,6 @@
 /** What an outcome must achieve. Commands differ only in this, and not in how they judge. */
 
+import type { InternalService } from "../../base/service-roles.ts";
 import type { RequiredRecovery, TrialFacts } from "../../outages/trial-facts.ts";
 import type { Objective } from "../../scenario/objectives.ts";
 
@@ -10,6 +11,8 @@ export interface Requirements {
   readonly areAssumed?: boolean;
   /** `spec.requirements`, if the scenario has it. */
   readonly recovery?: RequiredRecovery | undefined;
+  /** Less is required of these, unless they have an objective (internal-services.ts). */
+  readonly internalServices?: readonly InternalService[];
 }
 
 /** The objectives on these metrics bound the outages of a Service. */
@@ -18,10 +21,15 @@ export const REQUEST_METRICS: readonly string[] = ["availability", "requestsLost
 /** `objectives` may contain duplicates, as they do if they are taken from verdicts. */
 export function requirementsOf(
   objectives: readonly Objective[],
-  { recovery }: Pick<TrialFacts, "recovery">,
+  { recovery, internalServices }: Pick<TrialFacts, "recovery" | "internalServices">,
   areAssumed = false,
 ): Requirements {
-  return { objectives: [...new Set(objectives)], areAssumed, ...(recovery && { recovery }) };
+  return {
+    objectives: [...new Set(objectives)],
+    areAssumed,
+    ...(recovery && { recovery }),
+    ...(internalServices && { internalServices }),
+  };
 }
 
 /** Whether there is something that the user has asked for, and that can therefore pass. */

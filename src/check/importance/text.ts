@@ -1,7 +1,7 @@
 /** Says why the importance of a Service or worker has decided the severity of its finding. */
 import type { Importance } from "../../base/check/result.ts";
 import { capitalised, subjectText } from "../../base/words.ts";
-import { ANNOTATION_IMPORTANCE } from "./stated.ts";
+import { ANNOTATION_IMPORTANCE } from "../../scenario/importance/stated.ts";
 
 export const EVIDENCE_CLAUSES: Readonly<Record<Exclude<Importance["evidence"], "stated" | "used">, string>> =
   {

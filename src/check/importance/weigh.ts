@@ -4,18 +4,20 @@
  */
 import type { Importance, Severity } from "../../base/check/result.ts";
 import { isAtLeast } from "../../base/check/review.ts";
+import { Evidence } from "../../scenario/importance/evidence.ts";
+import { statedFinder } from "../../scenario/importance/stated.ts";
 import type { CheckedCluster } from "../cluster.ts";
 import type { Grouping } from "../groups.ts";
 import type { Defect, Symptom } from "../trials/types.ts";
 import type { CheckInput } from "../types.ts";
-import { Evidence } from "./evidence.ts";
-import { statedFinder } from "./stated.ts";
+import { importanceInput } from "./input.ts";
 
 export type Weigh = <Found extends Symptom | Defect>(symptom: Found) => Found;
 
 export function weigher(input: CheckInput, cluster: CheckedCluster, { backends }: Grouping): Weigh {
-  const statedFor = statedFinder(input.settings.importance ?? [], cluster);
-  const evidence = new Evidence(input.documents, cluster, backends);
+  const known = importanceInput(input.documents, cluster, backends);
+  const statedFor = statedFinder(input.settings.importance ?? [], known.fields);
+  const evidence = new Evidence(known);
   const ofService = (service: string): Importance | undefined =>
     statedFor([service]) ?? statedFor(backends.get(service) ?? []) ?? evidence.ofService(service);
   const ofWorker = (worker: string): Importance =>

@@ -3,10 +3,11 @@ import type { Importance, ImportanceLevel } from "../../base/check/result.ts";
 import { sortTexts } from "../../base/units/lists.ts";
 import { capitalised, subjectText } from "../../base/words.ts";
 import { BadInput, type Warn } from "../../experiments/input/bad-input.ts";
+import { Evidence } from "../../scenario/importance/evidence.ts";
+import { statedFinder } from "../../scenario/importance/stated.ts";
 import { describeCluster } from "../cluster.ts";
 import { groupsOf } from "../groups.ts";
-import { Evidence } from "../importance/evidence.ts";
-import { statedFinder } from "../importance/stated.ts";
+import { importanceInput } from "../importance/input.ts";
 import { EVIDENCE_CLAUSES } from "../importance/text.ts";
 import type { EnvironmentInput } from "../open-environments.ts";
 import type { CheckInput } from "../types.ts";
@@ -45,11 +46,10 @@ export function guessImportance(environments: readonly EnvironmentInput[], warn:
 function guessesFor(input: CheckInput): GuessedImportance[] {
   const cluster = describeCluster(input, []);
   const { backends } = groupsOf(cluster.model);
-  const evidence = new Evidence(input.documents, cluster, backends);
-  const statedFor = statedFinder([], cluster);
-  const services = new Set(
-    cluster.model.traffic.map(({ namespace, service }) => `service/${namespace}/${service}`),
-  );
+  const importance = importanceInput(input.documents, cluster, backends);
+  const evidence = new Evidence(importance);
+  const statedFor = statedFinder([], importance.fields);
+  const services = new Set(importance.requested);
   const ofServices = [...services].map((of): GuessedImportance => {
     const known = statedFor([of]) ?? statedFor(backends.get(of) ?? []) ?? evidence.ofService(of);
     if (known !== undefined) return guessOf(of, known);

@@ -12,6 +12,7 @@ import type { Inventory } from "../../base/inventory.ts";
 import type { MetricRef } from "../../base/metrics/ranking.ts";
 import type { LatencyBound } from "../../base/metrics/state-facts.ts";
 import type { Problem } from "../../base/problem.ts";
+import type { ServiceRoles } from "../../base/service-roles.ts";
 import type { TopologyTerms } from "../../base/topology-terms.ts";
 import type { Micros } from "../../base/units/time.ts";
 import type { KubernetesObject } from "../../kube/api/objects.ts";
@@ -283,6 +284,8 @@ export interface ScenarioModel {
   readonly unmodelled?: readonly Problem[];
   /** What the input shows beyond `model`. It belongs to that model, and the simulation does not read it. */
   readonly evidence: EvidenceByName;
+  /** The simulation does not read it. The scenarios of `check`, which weighs its findings itself, have none. */
+  readonly serviceRoles?: ServiceRoles;
   /** The simplifications that the user has checked elsewhere. The simulation does not read it. */
   readonly acceptedSimplifications?: readonly string[];
   /** The metrics that the summary starts with, the primary one first. */

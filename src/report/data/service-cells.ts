@@ -259,6 +259,7 @@ const RISK_NOTES: Readonly<Record<TableSubject["metric"], Partial<Record<ReasonK
     lastingOutage: "it does not recover by itself",
     longOutage: "the outage is longer than any objective allows",
     uncoveredOutage: "no objective bounds this outage",
+    internalHarm: "the input does not show who needs it",
     overload: "its pods are overloaded",
   },
   rpo: {

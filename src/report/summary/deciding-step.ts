@@ -10,6 +10,7 @@ import type { SimplificationName } from "../../base/simplification-names.ts";
 import { capitalised, nameText } from "../../base/words.ts";
 import { wasStarting } from "../../outages/recovery-time.ts";
 import { unrestoredRemedy } from "../../remedies/list/way-back.ts";
+import { ANNOTATION_IMPORTANCE } from "../../scenario/importance/stated.ts";
 import { simplificationNamed } from "../../simplifications/lists/evidence.ts";
 import { horizonFlag } from "../recovery-text.ts";
 import { witnessCommand } from "../risk-text.ts";
@@ -92,6 +93,8 @@ export function decidingStep(reason: Reason, sources?: FactSources): string | un
       return `Give ${name} a replica that survives this failure, or traffic and an RTO objective.`;
     case "isolation":
       return `Enforce ${name} in the manifests or with another policy (--policy), or make it preferred.`;
+    case "internalHarm":
+      return `If requests need ${name}, add that call to workload.calls. If not, annotate it with "${ANNOTATION_IMPORTANCE}: auxiliary".`;
     case "unmodelled":
       return unmodelledStep(input?.unmodelled ?? []);
     default:

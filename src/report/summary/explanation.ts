@@ -98,9 +98,10 @@ function explainTopic(sources: FactSources, judgement: Judgement, { reason, obje
   if (stopped) return stopped;
   const harm = harmKindOf(deciding);
   const causedBy = isAboutObjective ? objective.stated.causedBy : undefined;
+  const { kind } = deciding.kind === "internalHarm" ? deciding.reason : deciding;
   const found = harm
     ? harmExplanation(
-        { harm, of: deciding.of, failure: deciding.failure, causedBy, wasDown: deciding.kind === "wasDown" },
+        { harm, of: deciding.of, failure: deciding.failure, causedBy, wasDown: kind === "wasDown" },
         sources,
       )
     : NONE;

@@ -161,6 +161,10 @@ function clauseOf(reason: Reason): string | Sentence {
       return "The choice is in doubt";
     case "unmodelled":
       return "Some input was not simulated";
+    case "internalHarm": {
+      const harm = reasonFact({ ...reason.reason, ...(reason.failure && { failure: reason.failure }) });
+      return nameFirst(`${harm} The input does not show who needs it`);
+    }
     default:
       return unreachable(reason);
   }

@@ -203,6 +203,8 @@ function uncoveredStatements(
 
 function rtoOf(reason: Reason, table: RecoveryTable | null | undefined): number {
   if (reason.kind === "longOutage") return reason.seconds;
+  if (reason.kind === "internalHarm")
+    return reason.reason.kind === "lastingOutage" ? Number.MAX_VALUE : rtoOf(reason.reason, table);
   if (reason.kind === "missedForPart") return reason.reached ?? Number.MAX_VALUE;
   const { kind, of, failure } = reason;
   const rows =

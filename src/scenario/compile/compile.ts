@@ -28,6 +28,7 @@ import { isEntryPointObject } from "../evidence/entry-point-timers.ts";
 import { Facts } from "../evidence/facts.ts";
 import { isKubeadmConfig } from "../evidence/kubeadm.ts";
 import { isAddressObject, leavesAddressesOpen } from "../evidence/service-addresses.ts";
+import { serviceRolesOf } from "../importance/service-roles.ts";
 import { accountFor } from "../inventory/account.ts";
 import type { FoundGaps } from "../inventory/copied-gaps.ts";
 import type { Objective } from "../objectives.ts";
@@ -300,6 +301,7 @@ function compileOnce(
       ...(spec.linksAfterPower !== undefined && { linksAfterPowerUs: durationUs(spec.linksAfterPower) }),
     },
     evidence,
+    ...(!overrides.omitsFacts && { serviceRoles: serviceRolesOf(compiledInput) }),
     ...(accepted.length > 0 && { acceptedSimplifications: accepted }),
     policies: withTypicalPods(policies, model.arrivals, model.topology),
     replications,

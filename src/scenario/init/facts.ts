@@ -18,9 +18,11 @@ import { topLevelObjects } from "../../kube/rules/snapshot/workloads.ts";
 import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { type FoundApplications, findApplications } from "../applications/find.ts";
 import { Facts } from "../evidence/facts.ts";
+import type { RawManifest } from "../evidence/manifests.ts";
 import type { ScenarioFields } from "../schema/scenario.ts";
 import { type ClusterLayout, estimateLayout } from "./nodes.ts";
 import { zonesOfGroups } from "./parts/node-groups.ts";
+import type { ObjectiveSubjects } from "./parts/objectives.ts";
 import type { SurvivableClass } from "./parts/survivable-failures.ts";
 import type { TableService } from "./table/table.ts";
 
@@ -28,6 +30,8 @@ export interface ClusterInput {
   readonly objects: readonly KubernetesObject[];
   /** Without it, applications are recognised only by their images and labels. */
   readonly configuration?: PodConfiguration | undefined;
+  /** The manifests as they were written. They also show the routes that are not simulated. */
+  readonly writtenManifests?: RawManifest[];
   /** True if the scenario gets a reduced copy of the objects, which lacks their `configuration`. */
   readonly isCopied?: boolean;
   /** The node groups of an eksctl file or of Cluster API objects. The facts have them only if nothing else gives nodes. */
@@ -77,6 +81,8 @@ export interface ClusterFacts extends ClusterInput {
   readonly nodeCount?: number;
   /** The classes of failures that the topology allows an application to survive. Only `init` computes them. */
   readonly survivable?: readonly SurvivableClass[];
+  /** The Services and stores that get objectives. Only `init` computes them. */
+  readonly objectiveSubjects?: ObjectiveSubjects;
 }
 
 const ONLY_DETECTION: OwnSettings = { cluster: { applications: { detect: true } } };

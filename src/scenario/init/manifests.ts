@@ -18,7 +18,9 @@ import { isUndecodedError } from "../../kube/read/undecoded.ts";
 import { deployedFiles } from "../../kube/read/unlisted-files.ts";
 import type { AdviseOnSource } from "../../kube/read/unrendered-sources.ts";
 import type { YamlDocument } from "../../kube/read/yaml-document.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
 import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
+import type { RawManifest } from "../evidence/manifests.ts";
 import { IGNORED_FOLDERS, TOOL_GROUPS } from "../sources/unread-sources.ts";
 
 export interface FoundManifests extends Snapshot {
@@ -29,6 +31,8 @@ export interface FoundManifests extends Snapshot {
   readonly files: readonly string[];
   /** The documents of `files`, as parsed. */
   readonly documents: readonly YamlDocument[];
+  /** Every manifest, including the rendered ones and those that are not simulated. */
+  readonly writtenManifests: RawManifest[];
   readonly nodeGroups: readonly NodeGroup[];
   readonly describedProvider: ProviderName | undefined;
   /** The first error of each file that is invalid or conflicts with another file. */
@@ -135,10 +139,28 @@ export function readWithGroups(
   documents: readonly YamlDocument[],
   problems: Problems,
   options: Omit<ReadOptions, "products"> = {},
-): Snapshot & Pick<FoundManifests, "nodeGroups" | "describedProvider"> {
+): Snapshot & Pick<FoundManifests, "writtenManifests" | "nodeGroups" | "describedProvider"> {
   const nodeGroups = new NodeGroupReader(options.sizeLimits);
-  const snapshot = readWithRaw(documents, problems, { products: KNOWN_PRODUCTS, ...options, nodeGroups });
-  return { ...snapshot, nodeGroups: nodeGroups.finish(), describedProvider: nodeGroups.provider() };
+  const writtenManifests: RawManifest[] = [];
+  const snapshot = readWithRaw(documents, problems, {
+    products: KNOWN_PRODUCTS,
+    ...options,
+    nodeGroups,
+    claims: (field, kind) => {
+      writtenManifests.push({ kind, field });
+      return options.claims?.(field, kind) === true;
+    },
+    onObject: (object, field) => {
+      writtenManifests.push({ kind: object.kind, field, subject: subjectOf(object) });
+      options.onObject?.(object, field);
+    },
+  });
+  return {
+    ...snapshot,
+    writtenManifests,
+    nodeGroups: nodeGroups.finish(),
+    describedProvider: nodeGroups.provider(),
+  };
 }
 
 /** Repositories also hold templates and the configuration of other tools, which need not be valid YAML. */

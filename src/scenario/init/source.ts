@@ -173,7 +173,7 @@ function readManifests(
   const isListed = (note: Problem): boolean => entriesFor(note).length > 0;
   // The scenario's own warning about such a file follows.
   const isStated = (note: Problem): boolean => entriesFor(note).some(({ affectsVerdict }) => affectsVerdict);
-  const { objects, configuration, nodeGroups, describedProvider } = found;
+  const { objects, configuration, writtenManifests, nodeGroups, describedProvider } = found;
   const hasRealNodes = objects.some((object) => object.kind === "Node" && isOfCluster(object));
   // The scenario refers to a repository's manifests, so that runs follow their edits and fixes can patch them.
   const isBesideSources =
@@ -197,6 +197,7 @@ function readManifests(
       manifests: [...entries, ...(files.length > 0 ? [MANIFESTS_FOLDER] : [])],
       objects,
       configuration,
+      writtenManifests,
       nodeGroups,
       isCopied,
       omittedSources,
@@ -237,6 +238,7 @@ function readManifests(
     manifests,
     objects,
     configuration,
+    writtenManifests,
     isCopied: isPiped,
     files,
     ...(files.length > 0 && { reduced: { replaced: piped, others, files, gapsPath: PIPED_COPY } }),

@@ -23,6 +23,7 @@ import { controlPlaneFlagsPart } from "./parts/control-plane-flags.ts";
 import { dependenciesWithExternalPart } from "./parts/dependencies.ts";
 import { entryPointsPart } from "./parts/entry-points.ts";
 import { nodeAutoscalerPart } from "./parts/node-autoscaler.ts";
+import { objectivePart, objectiveSubjectsIn } from "./parts/objectives.ts";
 import { outagePart, settlingOf } from "./parts/outage.ts";
 import { placeholdersPart } from "./parts/placeholders.ts";
 import { providerPart } from "./parts/provider.ts";
@@ -31,7 +32,6 @@ import { survivableClasses } from "./parts/survivable-failures.ts";
 import { tablePart } from "./parts/table.ts";
 import { timingsPart } from "./parts/timings.ts";
 import { topologyPart } from "./parts/topology.ts";
-import { objectivePart } from "./parts/traffic.ts";
 import { transientDataPart } from "./parts/transient-data.ts";
 import { versionPart } from "./parts/version.ts";
 import { draftOf, type ScenarioDraft, scenarioText } from "./text.ts";
@@ -101,26 +101,32 @@ export function starterScenario(
   options: StarterOptions,
 ): StarterScenario {
   const { name, parts = [...CLUSTER_PARTS, ...QUESTION_PARTS] } = options;
-  const { trialParts = CLUSTER_PARTS, zones } = options;
+  const { trialParts = CLUSTER_PARTS, zones, writtenManifests = [] } = options;
   const contributions = (facts: ClusterFacts, from: readonly Part[]): Contribution[] => [
     sourcesPart(options),
     ...from.map((part) => part(facts)),
   ];
-  const compiledOf = (facts: ClusterFacts) => {
-    const spec = { ...combined(contributions(facts, trialParts)).spec, horizon: formatDuration(TRIAL_US) };
-    return compileFields(name, spec, objectsOf(facts)).compiled;
+  const compiledOf = (facts: ClusterFacts, from = trialParts) => {
+    const spec = { ...combined(contributions(facts, from)).spec, horizon: formatDuration(TRIAL_US) };
+    return compileFields(name, spec, objectsOf(facts));
+  };
+  const withQuestion = (facts: ClusterFacts): ClusterFacts => {
+    const model = compiledOf(facts).compiled?.model;
+    if (model === undefined) return facts;
+    // The rows of a table are all services that the user cares about.
+    const { input } = facts.table ? {} : compiledOf(facts, [...trialParts, trafficWithoutAddOnsPart]);
+    return {
+      ...facts,
+      nodeCount: model.topology.nodes.filter(({ joinsAtUs }) => joinsAtUs === undefined).length,
+      settlingUs: settlingOf(model),
+      survivable: survivableClasses(model, facts.isSnapshot),
+      ...(input && {
+        objectiveSubjects: objectiveSubjectsIn({ ...input, manifests: writtenManifests }),
+      }),
+    };
   };
   const starter = (known: ClusterFacts, warnings: readonly string[] = []): StarterScenario => {
-    const model = parts.includes(outagePart) ? compiledOf(known)?.model : undefined;
-    const facts =
-      model === undefined
-        ? known
-        : {
-            ...known,
-            nodeCount: model.topology.nodes.filter(({ joinsAtUs }) => joinsAtUs === undefined).length,
-            settlingUs: settlingOf(model),
-            survivable: survivableClasses(model, known.isSnapshot),
-          };
+    const facts = parts.includes(outagePart) ? withQuestion(known) : known;
     return { ...draftOf(name, contributions(facts, parts)), facts, warnings };
   };
   let facts = clusterFacts({ ...options, objects: given }, undefined, (all) =>
@@ -132,7 +138,7 @@ export function starterScenario(
   const leastUs = Math.max(WARM_UP_MIN_US, warmUpFor(slowestUs));
   if (facts.isSnapshot) return starter({ ...facts, warmUpUs: hasAllPods(objects) ? 0 : leastUs });
   for (let attempt = 1, growth = GROWTH; ; attempt++, growth *= GROWTH) {
-    const trial = runTrial(compiledOf(facts));
+    const trial = runTrial(compiledOf(facts).compiled);
     if (!trial.lacksCapacity || facts.layout === undefined || attempt === ATTEMPTS_MAX) {
       const warmUpUs = Math.max(leastUs, warmUpFor(trial.readyUs));
       return starter({ ...facts, warmUpUs }, trial.warnings);

@@ -60,7 +60,7 @@ interface Options extends Pick<InitOptions, "values" | "set" | "environment" | "
 export function defineInitCommand(command: Command, run: Run): void {
   command
     .description(
-      "Creates a scenario that is ready to run. It refers to your chart, overlay or manifests, and has enough nodes for them, traffic for every Service, failures of zones, nodes and links, and an objective to edit. A snapshot keeps its nodes and the placement of its pods. The output of `kubectl get nodes,storageclasses -o yaml` beside the manifests replaces the guessed nodes and classes. The scenario lists its assumptions. Existing files are never overwritten.",
+      "Creates a scenario that is ready to run. It refers to your chart, overlay or manifests, and has enough nodes for them, traffic for every Service, failures of zones, nodes and links, and objectives to edit for the Services that users call and for the stores. A snapshot keeps its nodes and the placement of its pods. The output of `kubectl get nodes,storageclasses -o yaml` beside the manifests replaces the guessed nodes and classes. The scenario lists its assumptions. Existing files are never overwritten.",
     )
     .argument(
       "[file...]",

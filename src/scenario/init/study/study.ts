@@ -7,6 +7,7 @@ import type { Problem } from "../../../base/problem.ts";
 import { formatDuration } from "../../../base/units/time.ts";
 import { nameText } from "../../../base/words.ts";
 import type { Model } from "../../../cluster/model/model.ts";
+import { serviceRolesOf } from "../../importance/service-roles.ts";
 import type { ScenarioFields } from "../../schema/scenario.ts";
 import type { ClusterFacts } from "../facts.ts";
 import { compileFields } from "../fields.ts";
@@ -80,7 +81,7 @@ const NO_SERVICE: Problem = {
 };
 
 export function studyScenario(source: Source, sites: readonly Site[]): StarterScenario | InputErrors {
-  const { name, objects, nodeGroups = [] } = source;
+  const { name, objects, nodeGroups = [], writtenManifests = [] } = source;
   if (nodeGroups.length > 0 || objects.some(({ kind }) => kind === "Node")) return { errors: [HAS_NODES] };
   const trialParts: Part[] = [
     (facts) => infrastructure(facts, sites),
@@ -107,8 +108,10 @@ export function studyScenario(source: Source, sites: readonly Site[]): StarterSc
     facts,
     warnings,
   });
-  const plain = modelOf(spec);
-  if (plain === undefined) return invalid(spec);
+  const { input } = compileFields(name, spec, objectsOf(facts));
+  if (input === undefined) return invalid(spec);
+  const plain = input.model;
+  const { entry } = serviceRolesOf({ ...input, manifests: writtenManifests });
   if (plain.traffic.length === 0) return { errors: [NO_SERVICE] };
   const { rules = [], ...applications } = cluster.spec.applications ?? {};
   const detected = studyStores(plain, facts, sites);
@@ -143,7 +146,7 @@ export function studyScenario(source: Source, sites: readonly Site[]): StarterSc
   ];
   const study = combined([
     { assumptions: doubts },
-    users(facts, model, sites),
+    users(facts, model, entry, sites),
     {
       ...cluster,
       spec: { ...cluster.spec, applications, workload },

@@ -21,9 +21,14 @@ const TTL = "45s";
 const CHECK = { every: "10s", failures: 3 } as const;
 const BUSY = "30%";
 
-/** `model` has the default traffic, which this replaces: its clients are mostly pods, which no DNS failover helps. */
-export function users(facts: ClusterFacts, model: Model, sites: readonly Site[]): Contribution {
-  const entries = entryServices(facts, model);
+/** `model` has the default traffic, which this replaces: its clients are mostly pods, which no DNS failover helps. `entry` are the Services that users call. */
+export function users(
+  facts: ClusterFacts,
+  model: Model,
+  entry: readonly string[],
+  sites: readonly Site[],
+): Contribution {
+  const entries = requestedServices(facts, model, entry);
   // An RTO is measured only where requests enter.
   const measured = (facts.table ?? []).filter(
     ({ key, objectives }) => (objectives.rto ?? objectives.localRto) !== undefined && !entries.includes(key),
@@ -97,21 +102,21 @@ function load({ table }: ClusterFacts): Contribution {
 }
 
 /**
- * Returns the exposed Services, and those that no request would reach otherwise. The first depends on the most others,
+ * Returns the Services that users call, and those that no request would reach otherwise. The first depends on the most others,
  * so it tells best whether a centre works.
  */
-function entryServices(facts: ClusterFacts, model: Model): string[] {
+function requestedServices(facts: ClusterFacts, model: Model, entry: readonly string[]): string[] {
   const workloads = workloadsByService(facts);
   const calls = Map.groupBy(model.discovery?.calls ?? [], ({ from }) => from);
-  const candidates = model.traffic.map(({ namespace, service, inCluster }) => {
+  const candidates = model.traffic.map(({ namespace, service }) => {
     const name = `${namespace}/${service}`;
     const reaches = new Set([name]);
     for (const caller of reaches)
       for (const call of workloads.get(caller)?.flatMap((one) => calls.get(one) ?? []) ?? [])
         reaches.add(`${call.namespace}/${call.service}`);
-    return { name, reaches, isExposed: !inCluster };
+    return { name, reaches, isEntry: entry.includes(`service/${name}`) };
   });
-  candidates.sort((a, b) => Number(b.isExposed) - Number(a.isExposed) || b.reaches.size - a.reaches.size);
+  candidates.sort((a, b) => Number(b.isEntry) - Number(a.isEntry) || b.reaches.size - a.reaches.size);
   // A database has further Services, such as one for its replicas, which users do not call either.
   const called = new Set(model.discovery?.calls.map(({ namespace, service }) => `${namespace}/${service}`));
   const inUse = new Set([...called].flatMap((name) => workloads.get(name) ?? []));
@@ -119,10 +124,10 @@ function entryServices(facts: ClusterFacts, model: Model): string[] {
     !called.has(name) && workloads.get(name)?.every((one) => inUse.has(one)) === true;
   return candidates
     .filter(
-      ({ name, isExposed }, index) =>
-        isExposed || !candidates.slice(0, index).some(({ reaches }) => reaches.has(name)),
+      ({ name, isEntry }, index) =>
+        isEntry || !candidates.slice(0, index).some(({ reaches }) => reaches.has(name)),
     )
-    .filter(({ name, isExposed }, index) => isExposed || index === 0 || !isSpare(name))
+    .filter(({ name, isEntry }, index) => isEntry || index === 0 || !isSpare(name))
     .map(({ name }) => name);
 }
 

@@ -1,21 +1,15 @@
 /** Finds what in the input uses a Service, including the objects and callers that the simulation leaves out. */
 
 import { withNamespace } from "../../base/metrics/subject.ts";
-import { isMapping, listAt, valueAt } from "../../base/units/plain-data.ts";
+import { isMapping, listAt, textAt, valueAt } from "../../base/units/plain-data.ts";
 import type { WorkloadObject } from "../../kube/api/workloads.ts";
-import { Field } from "../../kube/read/field.ts";
-import { Problems } from "../../kube/read/problems.ts";
-import type { YamlDocument } from "../../kube/read/yaml-document.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
-import { textAt } from "../../repository/deployers/context.ts";
-import { anySign, MONITORING_NAME } from "../../scenario/applications/signs.ts";
-import { addressesIn } from "../../scenario/evidence/addresses.ts";
-import { TELEMETRY_KEY } from "../../scenario/evidence/infer-calls.ts";
-import { runs } from "../../scenario/evidence/roles.ts";
-import { serviceGraph } from "../../scenario/evidence/service-graph.ts";
-import { fullReference } from "../../scenario/scalars.ts";
-import type { CheckedCluster } from "../cluster.ts";
-import { manifestsIn } from "../unread.ts";
+import { anySign, MONITORING_NAME } from "../applications/signs.ts";
+import { addressesIn } from "../evidence/addresses.ts";
+import { TELEMETRY_KEY } from "../evidence/infer-calls.ts";
+import { runs } from "../evidence/roles.ts";
+import { fullReference } from "../scalars.ts";
+import type { ImportanceInput } from "./input.ts";
 
 export interface Use {
   readonly service: string;
@@ -23,13 +17,21 @@ export interface Use {
   readonly by: string;
   /**
    * - `needed`: something fails without the Service.
-   * - `route`: a route of a gateway or mesh leads to it.
+   * - `route`: a route of a gateway leads to it.
+   * - `meshRoute`: a route for the clients within a mesh does.
    * - `ignoredWebhook`: the API server goes on without it.
    * - `ownWebhook`: the API server calls it only for custom resources.
    * - `telemetry`: a setting for traces, metrics or logs names it, and it leads to a monitoring system.
    * - `monitoring`: a monitoring system scrapes, feeds or queries it.
    */
-  readonly kind: "needed" | "route" | "ignoredWebhook" | "ownWebhook" | "telemetry" | "monitoring";
+  readonly kind:
+    | "needed"
+    | "route"
+    | "meshRoute"
+    | "ignoredWebhook"
+    | "ownWebhook"
+    | "telemetry"
+    | "monitoring";
 }
 
 /** Where the kinds that extend the API server name the Service that it calls. */
@@ -54,22 +56,22 @@ interface Reference {
   readonly name: unknown;
 }
 
-export function usesByService(
-  documents: readonly YamlDocument[],
-  cluster: CheckedCluster,
-): Map<string, Use[]> {
-  const { objects } = cluster.facts;
+export function usesByService(input: ImportanceInput): Map<string, Use[]> {
+  const { objects, manifests } = input;
   const services = new Set(objects.flatMap((one) => (one.kind === "Service" ? subjectOf(one) : [])));
   // A Service whose manifest leaves the namespace to the installation is read as one of `default`.
   const serviceOf = ({ namespace, name }: Reference): string =>
     `service/${services.has(`service/${namespace}/${name}`) ? namespace : "default"}/${name}`;
-  const manifests = documents.flatMap((document) => manifestsIn(Field.root(document, new Problems())));
   const forCustomResources = new Set(manifests.flatMap(({ value }) => customResourceWebhooks(value)));
   const ofManifests = manifests.flatMap(({ value: manifest }) => {
     const kind = String(valueAt(manifest, ["kind"]));
     const by = `${kind} ${valueAt(manifest, ["metadata", "name"])}`;
     const use =
-      kind === "CustomResourceDefinition" ? "ownWebhook" : ROUTE_KIND.test(kind) ? "route" : "needed";
+      kind === "CustomResourceDefinition"
+        ? "ownWebhook"
+        : ROUTE_KIND.test(kind)
+          ? routeUseOf(manifest)
+          : "needed";
     return referencesOf(manifest, kind).map((one): Use => ({ service: serviceOf(one), by, kind: use }));
   });
   const ofWebhooks = objects
@@ -79,7 +81,18 @@ export function usesByService(
       const kind = failurePolicy === "Ignore" ? "ignoredWebhook" : isOwn ? "ownWebhook" : "needed";
       return service ? [{ service: serviceOf(service), by: `the admission webhook ${name}`, kind }] : [];
     });
-  return Map.groupBy([...ofManifests, ...ofWebhooks, ...calls(cluster)], ({ service }) => service);
+  return Map.groupBy([...ofManifests, ...ofWebhooks, ...calls(input)], ({ service }) => service);
+}
+
+/** A VirtualService without hosts is the delegate of another, which can have a gateway. */
+function routeUseOf(manifest: unknown): "route" | "meshRoute" {
+  const parents = listAt(manifest, "spec", "parentRefs");
+  const isForMesh =
+    textAt(manifest, "kind") === "VirtualService"
+      ? listAt(manifest, "spec", "hosts").length > 0 &&
+        listAt(manifest, "spec", "gateways").every((gateway) => gateway === "mesh")
+      : parents.length > 0 && parents.every((parent) => textAt(parent, "kind") === "Service");
+  return isForMesh ? "meshRoute" : "route";
 }
 
 /** Returns `KIND CONFIGURATION WEBHOOK` for the webhooks whose rules name no API group of Kubernetes itself. */
@@ -113,16 +126,16 @@ function backendsIn(data: unknown, routeNamespace: unknown): Reference[] {
 }
 
 /** Unlike the simulated calls, these include the uncertain ones and those of workers. */
-function calls({ facts: { objects, configuration, applications, own } }: CheckedCluster): Use[] {
-  const stated = (own.cluster.workload?.calls ?? []).map(
+function calls({ statedCalls, settings }: ImportanceInput): Use[] {
+  const stated = statedCalls.map(
     ({ from, to }): Use => ({
       service: `service/${withNamespace(to)}`,
       by: fullReference(from),
       kind: "needed",
     }),
   );
-  if (configuration === undefined) return stated;
-  const graph = serviceGraph(objects, configuration, applications);
+  if (settings === undefined) return stated;
+  const { configuration, graph } = settings;
   const isMonitoring = (workload: WorkloadObject): boolean => runs(workload, MONITORING_IMAGE);
   const inferred = graph.running.flatMap((caller) =>
     configuration

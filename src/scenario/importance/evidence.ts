@@ -9,7 +9,6 @@ import type { Container } from "../../kube/api/containers.ts";
 import type { KubernetesObject } from "../../kube/api/objects.ts";
 import type { PodSpec } from "../../kube/api/pods.ts";
 import type { ServicePort } from "../../kube/api/services.ts";
-import type { YamlDocument } from "../../kube/read/yaml-document.ts";
 import {
   isMetricsPort,
   METRICS_PROXY,
@@ -19,11 +18,10 @@ import {
 import { targetContainer } from "../../kube/rules/target-ports.ts";
 import { isWorkload, podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
 import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
-import { imageName } from "../../scenario/applications/data-stores.ts";
-import { anySign, MONITORING_NAME } from "../../scenario/applications/signs.ts";
-import { PROXY_PROGRAMS } from "../../scenario/balancers/registry.ts";
-import type { CheckedCluster } from "../cluster.ts";
-import type { Grouping } from "../groups.ts";
+import { imageName } from "../applications/data-stores.ts";
+import { anySign, MONITORING_NAME } from "../applications/signs.ts";
+import { PROXY_PROGRAMS } from "../balancers/registry.ts";
+import type { ImportanceInput } from "./input.ts";
 import { type Use, usesByService } from "./users.ts";
 
 const HEALTH_PORT =
@@ -66,18 +64,18 @@ const PRIMARY_SUFFIXES = ["-master", "-primary", "-rw"];
 
 /** The input is only searched once an outage has to be weighed. */
 export class Evidence {
-  readonly #documents: readonly YamlDocument[];
-  readonly #cluster: CheckedCluster;
-  readonly #backends: Grouping["backends"];
+  readonly #input: ImportanceInput;
+  readonly #backends: ImportanceInput["backends"];
   readonly #objects: ReadonlyMap<string, KubernetesObject>;
+  readonly #knowsSettings = new Map<string, boolean>();
   #uses: ReadonlyMap<string, readonly Use[]> | undefined;
   #clients: ReadonlyMap<string, ServiceClients> | undefined;
+  #selections: ReadonlyMap<string, readonly { readonly service: string }[]> | undefined;
 
-  constructor(documents: readonly YamlDocument[], cluster: CheckedCluster, backends: Grouping["backends"]) {
-    this.#documents = documents;
-    this.#cluster = cluster;
-    this.#backends = backends;
-    this.#objects = new Map(cluster.facts.objects.map((object) => [subjectOf(object), object]));
+  constructor(input: ImportanceInput) {
+    this.#input = input;
+    this.#backends = input.backends;
+    this.#objects = new Map(input.objects.map((object) => [subjectOf(object), object]));
   }
 
   /** Returns undefined unless the input shows that no user needs the Service. */
@@ -89,9 +87,10 @@ export class Evidence {
     const workloads = this.#backends.get(name) ?? [];
     const callers = this.callersOf(name);
     const allAre = (test: (workload: string) => boolean) => workloads.length > 0 && workloads.every(test);
+    const isBackend = (workload: string): boolean => workloads.includes(workload);
     if (this.isExposed(name)) {
       // If the input has no other Service with clients, the dashboard is what it is installed for.
-      const isDashboard = allAre((one) => this.#isDashboard(one, ports)) && this.#hasOtherService(workloads);
+      const isDashboard = this.isDashboard(name) && this.#hasOtherService(isBackend);
       return isDashboard && callers.length === 0 ? { level: "auxiliary", evidence: "dashboard" } : undefined;
     }
     const isController =
@@ -100,7 +99,7 @@ export class Evidence {
     const isMonitoring =
       allAre((one) => this.#isMonitoring(one)) &&
       callers.every((one) => this.#isMonitoring(one) || this.#isTool(one)) &&
-      this.#hasOtherService([...this.#backends.values()].flat().filter((one) => this.#isMonitoring(one)));
+      this.#hasOtherService((workload) => this.#isMonitoring(workload));
     if (isMonitoring) return { level: "auxiliary", evidence: "monitoringSystem" };
     if (callers.length > 0) return undefined;
     // A further port may serve anything.
@@ -116,7 +115,7 @@ export class Evidence {
       return { level: "auxiliary", evidence: "monitoringPorts" };
     if (uses.has("telemetry")) return { level: "auxiliary", evidence: "telemetry" };
     // If the input has no other Service with clients, this one is what it is installed for.
-    if (workloads.length === 0 || !this.#hasOtherService(workloads)) return undefined;
+    if (workloads.length === 0 || !this.#hasOtherService(isBackend)) return undefined;
     if (workloads.every((one) => this.#isTool(one, ports))) return { level: "auxiliary", evidence: "tool" };
     // The remaining evidence is the lack of callers, which shows nothing if their settings are unknown.
     if (!this.#knowsSettingsIn(service.metadata.namespace)) return undefined;
@@ -133,15 +132,19 @@ export class Evidence {
     const services = this.servicesOf(worker).filter((one) => this.#clientsOf(one) === "metrics");
     const use = services
       .flatMap((one) => this.#usesOf(one))
-      .find(({ kind }) => kind === "needed" || kind === "route");
+      .find(({ kind }) => kind === "needed" || kind === "route" || kind === "meshRoute");
     if (use !== undefined) return { level: "critical", evidence: "used", service: use.service, by: use.by };
     if (this.#isTool(worker)) return { level: "auxiliary", evidence: "tool" };
     return { level: "background", evidence: services.length > 0 ? "metricsService" : "noService" };
   }
 
+  /** A route within a mesh counts too, because it shows that the Service has clients. */
   isExposed(service: string): boolean {
-    const object = this.#objects.get(service);
-    const addresses = object && this.#cluster.fields.get(object)?.manifest().in("spec", "externalIPs").value;
+    return this.isExposedOutside(service) || this.#usesOf(service).some(({ kind }) => kind === "meshRoute");
+  }
+
+  isExposedOutside(service: string): boolean {
+    const addresses = this.#input.fields.get(service)?.manifest().in("spec", "externalIPs").value;
     return (
       this.#clientsOf(service) === "outside" ||
       (Array.isArray(addresses) && addresses.length > 0) ||
@@ -149,12 +152,26 @@ export class Evidence {
     );
   }
 
+  isDashboard(name: string): boolean {
+    const service = this.#objects.get(name);
+    const workloads = this.#backends.get(name) ?? [];
+    if (service?.kind !== "Service" || workloads.length === 0) return false;
+    const ports = service.ports.filter((port) => !isForMonitoring(port));
+    return workloads.every((workload) => this.#runsDashboard(workload, ports));
+  }
+
   callersOf(service: string): string[] {
     return this.#usesOf(service).flatMap(({ kind, by }) => (kind === "needed" ? by : []));
   }
 
   servicesOf(workload: string): string[] {
-    return [...this.#backends].flatMap(([service, own]) => (own.includes(workload) ? service : []));
+    this.#selections ??= Map.groupBy(
+      [...this.#backends].flatMap(([service, workloads]) =>
+        workloads.map((workload) => ({ service, workload })),
+      ),
+      (selection) => selection.workload,
+    );
+    return this.#selections.get(workload)?.map(({ service }) => service) ?? [];
   }
 
   /** Looks at the containers behind these ports, or else at all. A database with an exporter as its sidecar is no tool. */
@@ -179,7 +196,7 @@ export class Evidence {
   }
 
   /** Argo CD's server is the console of a controller. */
-  #isDashboard(workload: string, ports: readonly ServicePort[]): boolean {
+  #runsDashboard(workload: string, ports: readonly ServicePort[]): boolean {
     const spec = this.#specOf(workload);
     if (spec === undefined || ports.length === 0) return false;
     const behind = ports.flatMap((port) => targetContainer(spec, port) ?? spec.containers);
@@ -194,8 +211,8 @@ export class Evidence {
     const { name } = object.metadata;
     const isOnHost =
       spec.hostNetwork || spec.containers.some(({ ports }) => ports.some(({ hostPort }) => hostPort > 0));
-    const account = this.#cluster.fields
-      .get(object)
+    const account = this.#input.fields
+      .get(workload)
       ?.manifest()
       .in("spec", "template", "spec", "serviceAccountName").value;
     const isProxy = [name, ...spec.containers.slice(0, 1).map(({ image }) => imageName(image))].some(
@@ -233,10 +250,12 @@ export class Evidence {
   }
 
   #knowsSettingsIn(namespace: string): boolean {
-    const { objects, configuration } = this.#cluster.facts;
-    return objects
-      .filter((one) => isWorkload(one) && one.metadata.namespace === namespace)
-      .every((one) => configuration?.missingSourcesOf(one).length === 0);
+    const { objects, settings } = this.#input;
+    return this.#knowsSettings.getOrInsertComputed(namespace, () =>
+      objects
+        .filter((object) => isWorkload(object) && object.metadata.namespace === namespace)
+        .every((workload) => settings?.configuration.missingSourcesOf(workload).length === 0),
+    );
   }
 
   #isBesideCalledPrimary(service: string, replicas: readonly string[]): boolean {
@@ -248,19 +267,19 @@ export class Evidence {
     );
   }
 
-  #hasOtherService(workloads: readonly string[]): boolean {
-    return this.#cluster.model.traffic.some(({ namespace, service }) =>
-      this.#backends.get(`service/${namespace}/${service}`)?.some((one) => !workloads.includes(one)),
+  #hasOtherService(isLeftOut: (workload: string) => boolean): boolean {
+    return this.#input.requested.some((service) =>
+      this.#backends.get(service)?.some((workload) => !isLeftOut(workload)),
     );
   }
 
   #usesOf(service: string): readonly Use[] {
-    this.#uses ??= usesByService(this.#documents, this.#cluster);
+    this.#uses ??= usesByService(this.#input);
     return this.#uses.get(service) ?? [];
   }
 
   #clientsOf(service: string): ServiceClients | undefined {
-    this.#clients ??= serviceClients(this.#cluster.facts.objects);
+    this.#clients ??= serviceClients(this.#input.objects);
     return this.#clients.get(qualifiedName(service));
   }
 }

@@ -1,15 +1,22 @@
 /** Reads the importance that the user states, in seatrial.yaml or in an annotation. */
-import { IMPORTANCE_LEVELS, type Importance, type Location } from "../../base/check/result.ts";
+import {
+  IMPORTANCE_LEVELS,
+  type Importance,
+  type ImportanceLevel,
+  type Location,
+} from "../../base/check/result.ts";
 import { namePattern } from "../../base/name-pattern.ts";
 import type { Field } from "../../kube/read/field.ts";
-import { subjectOf } from "../../kube/rules/workload-kinds.ts";
-import { ownerFinder } from "../../remedies/manifests/owners.ts";
-import type { CheckedCluster } from "../cluster.ts";
-import type { StatedImportance } from "../types.ts";
 
 export const ANNOTATION_IMPORTANCE = "seatrial.dev/importance";
 /** Many charts have a value only for the annotations of their pods. */
 export const ANNOTATED_PLACES = [["metadata"], ["spec", "template", "metadata"]];
+
+export interface StatedImportance extends Location {
+  /** A Service or workload as `KIND/NAMESPACE/NAME`, in which `*` matches any text. */
+  readonly of: string;
+  readonly level: ImportanceLevel;
+}
 
 type Stated = Extract<Importance, { evidence: "stated" }>;
 
@@ -19,16 +26,11 @@ type Stated = Extract<Importance, { evidence: "stated" }>;
  */
 export function statedFinder(
   entries: readonly StatedImportance[],
-  { fields }: CheckedCluster,
+  fields: ReadonlyMap<string, Field>,
 ): (subjects: readonly string[]) => Stated | undefined {
-  const manifests = new Map([...fields].map(([object, field]) => [subjectOf(object), field]));
-  // If a snapshot lacks a controller, its pods have the annotations of its template.
-  const pods = [...fields].filter(([{ kind }, field]) => kind === "Pod" && annotated(field) !== undefined);
-  const ownerOf = pods.length > 0 ? ownerFinder([...fields.keys()]) : subjectOf;
-  for (const [pod, field] of pods) if (!manifests.has(ownerOf(pod))) manifests.set(ownerOf(pod), field);
   const statedFor = (subject: string): Stated | undefined => {
     const found =
-      entries.findLast(({ of }) => namePattern(of).test(subject)) ?? annotated(manifests.get(subject));
+      entries.findLast(({ of }) => namePattern(of).test(subject)) ?? annotatedImportance(fields.get(subject));
     return found && { level: found.level, evidence: "stated", file: found.file, line: found.line };
   };
   return (subjects) => {
@@ -37,8 +39,10 @@ export function statedFinder(
   };
 }
 
-/** What an operator creates has the manifest of its custom resource. `annotations.ts` reports invalid values. */
-function annotated(object: Field | undefined): (Pick<Stated, "level"> & Location) | undefined {
+/** What an operator creates has the manifest of its custom resource. check/annotations.ts reports invalid values. */
+export function annotatedImportance(
+  object: Field | undefined,
+): (Pick<Stated, "level"> & Location) | undefined {
   for (const place of ANNOTATED_PLACES) {
     const field = object?.manifest().in(...place, "annotations", ANNOTATION_IMPORTANCE);
     const level = IMPORTANCE_LEVELS.find((one) => one === field?.value);

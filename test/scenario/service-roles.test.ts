@@ -1,0 +1,205 @@
+/** Which Services users call, as a compiled scenario and the objectives of `init` have it. */
+import { describe, expect, it } from "vitest";
+import { present } from "../../src/base/assert.ts";
+import { NO_FILES, withTexts } from "../../src/kube/read/texts.ts";
+import { loadScenario } from "../../src/scenario/compile/compile.ts";
+import { hasAssumedObjectives } from "../../src/scenario/init/parts/objectives.ts";
+import { edited, init, service, workload } from "./init/fixtures.ts";
+
+interface Options {
+  readonly image?: string;
+  readonly calls?: string;
+  readonly replicas?: number;
+  readonly service?: Record<string, unknown>;
+  readonly importance?: string;
+}
+
+function app(
+  name: string,
+  { image = `${name}:1`, calls, replicas = 1, importance, ...options }: Options = {},
+) {
+  const env = calls === undefined ? [] : [{ name: "BACKEND_URL", value: `http://${calls}:80` }];
+  const annotations = importance === undefined ? {} : { "seatrial.dev/importance": importance };
+  return [
+    workload("Deployment", name, replicas, { containers: [{ name: "main", image, env }] }),
+    { ...service(name, name, options.service), metadata: { name, annotations } },
+  ];
+}
+
+function database(name: string, image = "postgres:18") {
+  const volumeMounts = [{ name: "data", mountPath: "/var/lib/postgresql" }];
+  const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  return [
+    workload("StatefulSet", name, 1, {
+      containers: [{ name: "main", image, volumeMounts }],
+      volumes: [{ name: "data", persistentVolumeClaim: { claimName: name } }],
+    }),
+    manifest("v1", "PersistentVolumeClaim", name, claim),
+    service(name, name),
+  ];
+}
+
+function manifest(apiVersion: string, kind: string, name: string, spec: object) {
+  return { apiVersion, kind, metadata: { name }, spec };
+}
+
+function ingress(name: string, path = "/") {
+  const paths = [{ path, pathType: "Prefix", backend: { service: { name, port: { number: 80 } } } }];
+  return manifest("networking.k8s.io/v1", "Ingress", name, {
+    rules: [{ host: `${name}.example`, http: { paths } }],
+  });
+}
+
+function route(name: string) {
+  return manifest("route.openshift.io/v1", "Route", name, { to: { kind: "Service", name } });
+}
+
+function virtualService(name: string, gateways: readonly string[]) {
+  const http = [{ route: [{ destination: { host: name } }] }];
+  return manifest("networking.istio.io/v1", "VirtualService", name, { hosts: [name], gateways, http });
+}
+
+type Objects = Parameters<typeof init>[0];
+
+function open(files: ReturnType<typeof init>) {
+  const { compiled, scenario, objectives } = loadScenario("scenario.yaml", withTexts(NO_FILES, "", files));
+  return {
+    roles: present(compiled?.serviceRoles, "the scenario is valid"),
+    spec: present(scenario, "the scenario is valid").scenario.spec,
+    objectives: objectives.map(({ metric, of }) => `${metric} ${of}`),
+  };
+}
+
+const SUBJECT = "service/default/";
+const BALANCED = { service: { type: "LoadBalancer" } };
+const CONTROLLER = app("ingress-nginx-controller", {
+  image: "registry.k8s.io/ingress-nginx/controller:v1.13.0",
+  ...BALANCED,
+});
+
+describe("the Services that users call", () => {
+  it.each<[string, Objects, string[]]>([
+    ["are behind an Ingress", [...app("web"), ingress("web")], ["web"]],
+    ["are behind an OpenShift Route", [...app("web"), route("web")], ["web"]],
+    ["are behind a load balancer", app("web", BALANCED), ["web"]],
+    ["have external addresses", app("web", { service: { externalIPs: ["192.0.2.1"] } }), ["web"]],
+    [
+      "are behind a gateway of a mesh, and not only routed within it",
+      [...app("web"), virtualService("web", ["public"]), virtualService("sync", ["mesh"])],
+      ["web"],
+    ],
+    [
+      "are behind a tunnel, unless they are dashboards",
+      [
+        ...app("web"),
+        ...app("grafana"),
+        ...["web", "grafana"].flatMap((calls) =>
+          app(`to-${calls}`, { image: "cloudflare/cloudflared:2026.1.0", calls }).slice(0, 1),
+        ),
+      ],
+      ["web"],
+    ],
+    ["include no dashboard", [...app("web", BALANCED), ...app("grafana"), ingress("grafana")], ["web"]],
+    ["include no ingress controller", [...app("web"), ingress("web"), ...CONTROLLER], ["web"]],
+    [
+      "include none that needs a login to the cluster",
+      [
+        ...app("web", BALANCED),
+        ...app("files", { image: "quay.io/openshift/origin-oauth-proxy" }),
+        route("files"),
+      ],
+      ["web"],
+    ],
+    [
+      "follow the annotations",
+      [
+        ...app("web", BALANCED),
+        ...app("debug", { ...BALANCED, importance: "auxiliary" }),
+        ...app("pay", { importance: "critical" }),
+      ],
+      ["pay", "web"],
+    ],
+    [
+      "are those that nothing calls, if none is exposed",
+      [...app("web", { calls: "api" }), ...app("api"), ...app("mailpit"), ...database("db")],
+      ["sync", "web"],
+    ],
+    [
+      "start with a whole host, then with a store, then with the most pods",
+      [
+        ...[app("a"), app("b"), app("c", { replicas: 2 }), app("d", { calls: "db" }), database("db")].flat(),
+        ...[ingress("a", "/help"), ingress("b"), ingress("c"), ingress("d")],
+      ],
+      ["d", "c", "b", "a"],
+    ],
+  ])("%s", (_title, objects, names) => {
+    const { roles, objectives } = open(init([...app("sync"), ...objects]));
+    const subjects = names.map((name) => SUBJECT + name);
+    expect(roles.entry).toEqual(subjects);
+    expect(objectives.filter((text) => text.startsWith("rto"))).toEqual(subjects.map((of) => `rto ${of}`));
+  });
+
+  it("are those of a store, if the input has nothing else", () => {
+    expect(open(init(database("db"))).roles.entry).toEqual([`${SUBJECT}db`]);
+  });
+});
+
+describe("a shop", () => {
+  const files = init([
+    ...[app("web", { calls: "api" }), app("api", { calls: "db" }), database("db")].flat(),
+    ...[app("sync"), app("grafana"), app("cache", { image: "redis:8" }), CONTROLLER].flat(),
+    ingress("web"),
+  ]);
+
+  it("gets objectives for its entry Service and its database, but not for its cache", () => {
+    expect(open(files).objectives).toEqual([`rto ${SUBJECT}web`, "rpo statefulset/default/db"]);
+  });
+
+  it("has internal Services that are needed, auxiliary or neither", () => {
+    const roles = open(files).roles.internal.map(({ of, neededBy, isAuxiliary }) => [
+      of.slice(SUBJECT.length),
+      isAuxiliary ? "auxiliary" : neededBy[0],
+    ]);
+    expect(Object.fromEntries(roles)).toEqual({
+      api: `${SUBJECT}web`,
+      db: `${SUBJECT}web`,
+      "ingress-nginx-controller": `${SUBJECT}web`,
+      grafana: "auxiliary",
+      sync: undefined,
+      cache: undefined,
+    });
+  });
+
+  it("does not count a Service as internal if the user gives it traffic", () => {
+    const listed =
+      "    traffic: [{ service: sync, inCluster: true, from: { zone-a: 1/s } }]\n    defaultTraffic:";
+    const { internal } = open(edited(files, "scenario.yaml", "    defaultTraffic:", listed)).roles;
+    expect(internal.map(({ of }) => of)).not.toContain(`${SUBJECT}sync`);
+  });
+
+  it.each([
+    ["atMost: 2m", "atMost: 2m", true],
+    ["atMost: 2m", "atMost: 3m", false],
+    ["atMost: 0s", "atMost: 5s", false],
+  ])("has assumed objectives after %s became %s: %s", (written, replacement, isAssumed) => {
+    const { spec } = open(edited(files, "scenario.yaml", written, replacement));
+    expect(hasAssumedObjectives(spec)).toBe(isAssumed);
+  });
+});
+
+it("a database gets an RPO objective although the Service of its replicas is auxiliary", () => {
+  const cluster = manifest("postgresql.cnpg.io/v1", "Cluster", "pg", {
+    instances: 3,
+    storage: { size: "1Gi" },
+  });
+  const { roles, objectives } = open(init([...app("web", { calls: "pg-rw" }), cluster]));
+  expect(roles.internal).toContainEqual(
+    expect.objectContaining({ of: `${SUBJECT}pg-ro`, isAuxiliary: true }),
+  );
+  expect(objectives).toEqual([`rto ${SUBJECT}web`, "rpo statefulset/default/pg"]);
+});
+
+it("an input without a Service keeps an objective for whatever gets traffic", () => {
+  const { roles, objectives } = open(init(app("worker").slice(0, 1)));
+  expect([roles.entry, objectives]).toEqual([[], ["rto *"]]);
+});
