@@ -6,9 +6,9 @@ import { type Micros, SECOND } from "../base/units/time.ts";
 import {
   courseAtEnd,
   firstFailureUs,
-  hasOutlastedRepairs,
   isLasting,
   type OutageRun,
+  repairOutlookIn,
   slowerFirst,
 } from "./recovery-time.ts";
 import type { TrialFacts } from "./trial-facts.ts";
@@ -40,8 +40,8 @@ function quorumIn(run: OutageRun, of: string, facts: TrialFacts): QuorumOutcome 
     const end = quorumEnd(run, row);
     const course = courseOfEnd(end) ?? courseAtEnd(run, facts, isLasting(row));
     const censored = end === "none";
-    const outlastsRepair = censored && course === "untilRepair" && hasOutlastedRepairs(run, facts);
-    return { replication, value, censored, end, course, ...(outlastsRepair && { outlastsRepair }) };
+    const isLeftDown = censored && course === "untilRepair";
+    return { replication, value, censored, end, course, ...(isLeftDown && repairOutlookIn(run, facts)) };
   });
   const [lostFor = { replication, value, censored: false, end: "automatic", course: "recovers" }] =
     times.sort(slowerFirst);

@@ -23,7 +23,14 @@ import { isPlacedStore } from "../base/metrics/subject.ts";
 import { MINUTE, type Micros, SECOND } from "../base/units/time.ts";
 import { disturbancesIn, prospectOf } from "./prospects.ts";
 import type { TrialFacts } from "./trial-facts.ts";
-import { COURSES, courseOfEnd, type ManualAction, type RecoveryCourse, type RecoveryTime } from "./types.ts";
+import {
+  COURSES,
+  courseOfEnd,
+  type ManualAction,
+  type RecoveryCourse,
+  type RecoveryTime,
+  type RepairOutlook,
+} from "./types.ts";
 
 export type OutageRun = Pick<
   Replication,
@@ -137,7 +144,7 @@ export function recoveryTimeOf(run: OutageRun, service: string, facts: TrialFact
       end,
       course,
       ...(needsRestore && { needsRestore }),
-      ...(isLeftDown && hasOutlastedRepairs(run, facts, service) && { outlastsRepair: true }),
+      ...(isLeftDown && repairOutlookIn(run, facts, service)),
     };
   };
   const times = rowsOf(run, service).map((row) => {
@@ -150,15 +157,18 @@ export function recoveryTimeOf(run: OutageRun, service: string, facts: TrialFact
 }
 
 /**
- * Whether a harm that lasts at the end of the run has shown that no repair ends it. Every failure must have been repaired, and
- * the repairs must have had their time to settle, because nodes that are still booting can end the harm. That time is not
- * needed if the pods of `service` wait for each other or for a restart.
+ * Says whether a repair can still end a harm that lasts at the end of the run. To outlast the repair, it must have had the time
+ * to settle after it, because nodes that are still booting can end it. That time is not needed if the pods of `service` wait
+ * for each other or for a restart.
  */
-export function hasOutlastedRepairs(run: OutageRun, facts: TrialFacts, service?: string): boolean {
+export function repairOutlookIn(run: OutageRun, facts: TrialFacts, service?: string): RepairOutlook {
   const failures = disturbancesIn(run).filter((failure) => !isOfStep(failure));
-  if (failures.length === 0 || failures.some(({ endedUs }) => endedUs === null)) return false;
-  if (run.isSettled === true || (run.endUs ?? facts.horizonUs) >= settledAtUs(run, facts)) return true;
-  return run.causes.some((cause) => cause.of === service && cause.ongoing && needsChangeOfPods(cause));
+  const causes = run.causes.filter(({ of, ongoing }) => of === service && ongoing);
+  if (failures.length === 0) return { hasNothingToRepair: true };
+  if (failures.some(({ endedUs }) => endedUs === null))
+    return causes.some((cause) => cause.facts?.needsRestart) ? { hasNothingToRepair: true } : {};
+  const isSettled = run.isSettled === true || (run.endUs ?? facts.horizonUs) >= settledAtUs(run, facts);
+  return isSettled || causes.some(needsChangeOfPods) ? { outlastsRepair: true } : {};
 }
 
 function needsChangeOfPods({ kind, facts }: CauseRow): boolean {

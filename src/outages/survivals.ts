@@ -2,9 +2,11 @@
  * Lists the losses that a capacity plan must survive. A loss is a power failure of one node, rack, centre,
  * site or cluster.
  */
+
 import type { FailureSelector } from "../base/failures/failure-selectors.ts";
 import type { Node } from "../kube/api/nodes.ts";
 import { LABEL_RACK, LABEL_REGION, LABEL_ZONE } from "../topology/topology.ts";
+import type { RepairOutlook } from "./types.ts";
 
 /** What a plan can be required to survive: the failure of any one node, rack, centre, site or cluster. */
 export const SURVIVALS = ["anyNode", "anyRack", "anyCentre", "anySite", "anyCluster"] as const;
@@ -23,11 +25,9 @@ export interface NamedLoss {
  * What does not work again before a loss is repaired: a Service, an application's quorum or primary, or its data. A
  * Service that is `down` did not work before the loss either.
  */
-export interface LastingOutage {
+export interface LastingOutage extends RepairOutlook {
   readonly kind: "service" | "quorum" | "data" | "down";
   readonly of: string;
-  /** Set if it does not work after the repair either. */
-  readonly isBeyondRepair?: true;
 }
 
 /** An outage that the planned nodes have, and today's nodes too. */

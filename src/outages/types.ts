@@ -48,22 +48,34 @@ export function courseOfEnd(end: OutageEnd): RecoveryCourse | undefined {
   return end === "repair" ? "untilRepair" : "recovers";
 }
 
-export interface RecoveryTime extends Measured {
+export interface RecoveryTime extends Measured, RepairOutlook {
   readonly end: OutageEnd;
   readonly course: RecoveryCourse;
   /** If a step of a runbook caused the outage, this is its name in failures.csv. */
   readonly step?: string;
-  /** Set if the outage outlasts the run because data is damaged, which no repair undoes. */
-  readonly needsRestore?: true;
-  /** Set if the course is `untilRepair`, but the run has shown that the repair does not end the outage. */
-  readonly outlastsRepair?: true;
 }
 
-/** What tells an outage that waits for the repair from one that no repair ends. */
-export type RepairOutlook = Pick<RecoveryTime, "needsRestore" | "outlastsRepair">;
+/** Why no repair ends an outage. Without any of these, one that has the course `untilRepair` waits for the repair. */
+export interface RepairOutlook {
+  /** Set if the outage outlasts the run because data is damaged, which no repair undoes. */
+  readonly needsRestore?: true;
+  /** Set if the outage went on after the repair. */
+  readonly outlastsRepair?: true;
+  /** Set if it waits for nothing that has failed: a runbook's step caused it, or only a restart of the callers ends it. */
+  readonly hasNothingToRepair?: true;
+}
+
+/** Has each reason that any of the outages has. */
+export function repairOutlookOf(...outages: readonly RepairOutlook[]): RepairOutlook {
+  return {
+    ...(outages.some(({ needsRestore }) => needsRestore) && { needsRestore: true }),
+    ...(outages.some(({ outlastsRepair }) => outlastsRepair) && { outlastsRepair: true }),
+    ...(outages.some(({ hasNothingToRepair }) => hasNothingToRepair) && { hasNothingToRepair: true }),
+  };
+}
 
 export function isBeyondRepair(outage: RepairOutlook | null | undefined): boolean {
-  return outage?.needsRestore === true || outage?.outlastsRepair === true;
+  return (outage?.needsRestore ?? outage?.outlastsRepair ?? outage?.hasNothingToRepair) === true;
 }
 
 /** etcd or an application under one failure, in its worst run. */

@@ -16,7 +16,7 @@ import {
   type RecoveryTable,
 } from "../outages/types.ts";
 import { classNoun, failureCount } from "./failure-groups.ts";
-import { repairClause } from "./phrases/lasting.ts";
+import { unrecoveredClause } from "./phrases/lasting.ts";
 import { rpoCell, rtoCell } from "./recovery-text.ts";
 import { whenText } from "./summary/objective-text.ts";
 
@@ -88,7 +88,7 @@ export function uncoveredSentence(reason: Reason): string {
   const harm =
     reason.kind === "dataLoss"
       ? `loses ${reason.isTotal ? "all its " : ""}data`
-      : `does not recover${repairClause(reason.kind === "lastingOutage" ? reason : {})}`;
+      : `does not recover${unrecoveredClause(reason.kind === "lastingOutage" ? reason : {})}`;
   return `No objective covers "${failure}", under which ${nameText(of)} ${harm}${candidate ? ` (with ${candidate})` : ""}.`;
 }
 

@@ -27,17 +27,18 @@ import { type OutageRun, recoveryTimeOf, settledAtUs } from "../../outages/recov
 import type { LastingOutage } from "../../outages/survivals.ts";
 import type { RequiredRecovery, TrialFacts } from "../../outages/trial-facts.ts";
 import {
-  isBeyondRepair,
   type MeasuredFailure,
   type MeasuredRow,
   type RecoveryTime,
+  type RepairOutlook,
+  repairOutlookOf,
   type StoreOutcome,
 } from "../../outages/types.ts";
 import { failuresOf } from "../../simplifications/shared/run-queries.ts";
 import { followsLateRandomFailure } from "./untested-failures.ts";
 
 /** The kinds of harm, with the fields that each adds. */
-interface HarmDetails extends Record<LastingOutage["kind"], Pick<LastingOutage, "isBeyondRepair">> {
+interface HarmDetails extends Record<LastingOutage["kind"], RepairOutlook> {
   pending: {
     readonly pods: number;
     /** The pods as `namespace/name`. A run records them only if some pods may stay Pending. */
@@ -192,7 +193,7 @@ function unlessRecovered(
 ): JudgedHarm[] {
   const { replication, course } = time;
   if (course === "recovers") return [];
-  const harm = { ...outage, replication, ...(isBeyondRepair(time) && { isBeyondRepair: true as const }) };
+  const harm = { ...outage, replication, ...repairOutlookOf(time) };
   const shortRun = course === "unknown" && runs.find((run) => run.replication === replication);
   return [shortRun ? asOpen(harm, shortRun, facts) : harm];
 }

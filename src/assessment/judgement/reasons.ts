@@ -15,6 +15,7 @@
 
 import type { FailureSelector } from "../../base/failures/failure-selectors.ts";
 import type { ConditionName } from "../../base/metrics/conditions.ts";
+import type { RepairOutlook } from "../../outages/types.ts";
 import type { UntriedWayBack } from "../../outages/way-back.ts";
 import type { Objective } from "../../scenario/objectives.ts";
 import type { RiskPlacement, Unrestored, WitnessFile } from "../challenge/risks.ts";
@@ -212,13 +213,7 @@ interface ReasonDetails {
   simplification: Reliance;
   missedRuns: { readonly metric: string };
   overload: { readonly seconds: number };
-  lastingOutage: {
-    readonly about: "requests" | "quorum";
-    /** Set if the data is damaged, which no repair undoes. */
-    readonly needsRestore?: true;
-    /** Set if the outage went on after the repair. */
-    readonly outlastsRepair?: true;
-  };
+  lastingOutage: { readonly about: "requests" | "quorum" } & RepairOutlook;
   missedForPart: {
     /** The name of the failure. `failure` joins the names of all that share its runs. */
     readonly part: string;

@@ -17,13 +17,19 @@ import { hasLostData } from "../../outages/data-losses.ts";
 import {
   canStillMiss,
   endsWithoutQuorum,
-  hasOutlastedRepairs,
   type OutageRun,
+  repairOutlookIn,
   wasDownBefore,
 } from "../../outages/recovery-time.ts";
 import { untriedLateSteps } from "../../outages/slow-runbooks.ts";
 import type { TrialFacts } from "../../outages/trial-facts.ts";
-import type { MeasuredFailure, MeasuredRow, QuorumOutcome, StoreOutcome } from "../../outages/types.ts";
+import {
+  type MeasuredFailure,
+  type MeasuredRow,
+  type QuorumOutcome,
+  repairOutlookOf,
+  type StoreOutcome,
+} from "../../outages/types.ts";
 import { untriedWaysBack } from "../../outages/way-back.ts";
 import { untriedReturns } from "../../simplifications/shared/unfenced-returns.ts";
 import { brokenRulesIn } from "./isolation.ts";
@@ -68,21 +74,15 @@ export function rowReasons(row: MeasuredRow): Reason[] {
   if (wasDown) reasons.push({ kind: "wasDown", of });
   if (rto?.course === "unknown") reasons.push({ kind: "openOutage", of });
   if (rto?.course === "untilRepair")
-    reasons.push({
-      kind: "lastingOutage",
-      about: "requests",
-      of,
-      ...(rto.needsRestore && { needsRestore: true }),
-      ...(rto.outlastsRepair && { outlastsRepair: true }),
-    });
+    reasons.push({ kind: "lastingOutage", about: "requests", of, ...repairOutlookOf(rto) });
   return reasons;
 }
 
 export function quorumReasons(runs: readonly OutageRun[], facts: TrialFacts): Reason[] {
   const withoutQuorum = runs.filter(endsWithoutQuorum);
   if (withoutQuorum.length === 0) return [];
-  const outlastsRepair = withoutQuorum.some((run) => hasOutlastedRepairs(run, facts));
-  return [{ kind: "lastingOutage", about: "quorum", of: "etcd", ...(outlastsRepair && { outlastsRepair }) }];
+  const outlook = repairOutlookOf(...withoutQuorum.map((run) => repairOutlookIn(run, facts)));
+  return [{ kind: "lastingOutage", about: "quorum", of: "etcd", ...outlook }];
 }
 
 /** A planned switchover or a restore can lose writes without any failure. */
@@ -169,12 +169,7 @@ function unrecoveredQuorum({ of, lostFor }: QuorumOutcome): Reason[] {
   return [
     lostFor.course === "unknown"
       ? { kind: "openOutage", of }
-      : {
-          kind: "lastingOutage",
-          about: "quorum",
-          of,
-          ...(lostFor.outlastsRepair && { outlastsRepair: true }),
-        },
+      : { kind: "lastingOutage", about: "quorum", of, ...repairOutlookOf(lostFor) },
   ];
 }
 

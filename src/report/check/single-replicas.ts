@@ -50,5 +50,5 @@ export function tableOf(findings: readonly ReviewedFinding[], ...more: Column[])
 
 export function outageLengthText(finding: Finding): string {
   if (!finding.figures.untilRepair) return secondsText(finding.figures.downSeconds);
-  return lastingText(outlastsRepair(finding.trial, finding) ? { outlastsRepair: true } : {});
+  return lastingText(outlastsRepair(finding.trial, finding) ? { hasNothingToRepair: true } : {});
 }

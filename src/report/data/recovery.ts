@@ -4,7 +4,12 @@ import { decidingRow } from "../../assessment/judgement/recovery-order.ts";
 import { areObjectivesAssumed, type ScenarioResults } from "../../assessment/scenario-results.ts";
 import { nameText, rangeText } from "../../base/words.ts";
 import { hasLostData } from "../../outages/data-losses.ts";
-import type { FailureOutcome, RecoveryRow, RecoveryTable } from "../../outages/types.ts";
+import {
+  type FailureOutcome,
+  isBeyondRepair,
+  type RecoveryRow,
+  type RecoveryTable,
+} from "../../outages/types.ts";
 import { failureCount, failureGroups, worstStores } from "../failure-groups.ts";
 import { awaitsRepair } from "../phrases/lasting.ts";
 import {
@@ -219,10 +224,9 @@ function notesOf(rows: readonly RecoveryRow[]): string[] {
     [true, "RTO: the time until requests succeed again. RPO: the period whose writes are lost."],
     [rows.some(awaitsRepair), "Until repair: the outage lasts as long as the failure."],
     [
-      rows.some(({ rto }) => rto?.course === "untilRepair" && rto.needsRestore),
-      "No recovery: the damaged data is not restored.",
+      rows.some(({ rto }) => rto?.course === "untilRepair" && isBeyondRepair(rto)),
+      "No recovery: no repair ends the outage, so it needs a restore or another manual action.",
     ],
-    [rows.some(({ rto }) => rto?.outlastsRepair), "No recovery: the outage goes on after the repair."],
     [rows.some(isMetUnsearched), UNSEARCHED_NOTE],
     [rows.some(({ wasDown }) => wasDown), "Was down: the Service was already down before the failure."],
     [rows.every(({ store }) => store === null), "There is no RPO, because the scenario describes no data."],

@@ -8,7 +8,7 @@ import { counted } from "../../base/text-table.ts";
 import { secondsText } from "../../base/units/duration-text.ts";
 import { listText, nameText } from "../../base/words.ts";
 import type { LastingOutage } from "../../outages/survivals.ts";
-import { repairClause } from "./lasting.ts";
+import { lastingClause } from "./lasting.ts";
 
 /** Says how a harm misses the requirements. */
 export function harmText(harm: JudgedHarm): string {
@@ -42,11 +42,7 @@ export function harmText(harm: JudgedHarm): string {
 
 export function outageText(outage: LastingOutage): string {
   const isOfEtcd = outage.of === "etcd" && outage.kind === "quorum";
-  return isOfEtcd ? `etcd has no quorum${endText(outage)}` : outagesText([outage]);
-}
-
-function endText({ isBeyondRepair }: LastingOutage): string {
-  return repairClause(isBeyondRepair ? { outlastsRepair: true } : {});
+  return isOfEtcd ? `etcd has no quorum${lastingClause(outage)}` : outagesText([outage]);
 }
 
 const OUTAGE_CLAUSES: Readonly<Record<LastingOutage["kind"], (names: string, end: string) => string>> = {
@@ -63,10 +59,13 @@ const OUTAGE_CLAUSES: Readonly<Record<LastingOutage["kind"], (names: string, end
 export function outagesText(outages: readonly LastingOutage[]): string {
   const firstOfEach = outages.filter((outage) => outages.find(({ of }) => of === outage.of) === outage);
   const clauses = [...Map.groupBy(firstOfEach, ({ kind }) => kind)].flatMap(([kind, ofKind]) =>
-    Array.from(Map.groupBy(ofKind, endText), ([end, alike]) => {
-      const names = alike.map(({ of }) => qualifiedName(of));
-      return OUTAGE_CLAUSES[kind](listText(names), end);
-    }),
+    Array.from(
+      Map.groupBy(ofKind, (outage) => lastingClause(outage)),
+      ([end, alike]) => {
+        const names = alike.map(({ of }) => qualifiedName(of));
+        return OUTAGE_CLAUSES[kind](listText(names), end);
+      },
+    ),
   );
   return clauses.join(", and ");
 }

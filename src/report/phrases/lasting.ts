@@ -13,11 +13,14 @@ export function awaitsRepair(row: Pick<RecoveryRow, "rto"> | null | undefined): 
   return row?.rto?.course === "untilRepair" && !isBeyondRepair(row.rto);
 }
 
-/**
- * Ends a clause such as "web does not recover". `when` names the failure, as in ` when zone a is lost`, and then stands
- * for "until the repair". Damaged data has no repair to speak of.
- */
-export function repairClause({ needsRestore, outlastsRepair }: RepairOutlook, when = ""): string {
-  if (outlastsRepair) return `${when}, even after the repair`;
-  return when || (needsRestore ? "" : " until the repair");
+/** Ends a clause about a state, such as "etcd has no quorum". `when` names the failure, as in ` when zone a is lost`. */
+export function lastingClause(outage: RepairOutlook, when = ""): string {
+  if (outage.outlastsRepair) return `${when}, even after the repair`;
+  return `${isBeyondRepair(outage) ? " without recovery" : " until the repair"}${when}`;
+}
+
+/** Ends a clause with "does not recover". That needs no more words if it names the failure, or if there is no repair to speak of. */
+export function unrecoveredClause(outage: RepairOutlook, when = ""): string {
+  const isComplete = !outage.outlastsRepair && (when !== "" || isBeyondRepair(outage));
+  return isComplete ? when : lastingClause(outage, when);
 }

@@ -11,7 +11,7 @@ import { sumOf } from "../../base/units/lists.ts";
 import { listText, nameText } from "../../base/words.ts";
 import { DATA_METRICS, ownRunCounts } from "../../experiments/runner/objectives.ts";
 import type { RepairOutlook } from "../../outages/types.ts";
-import { lastingText, repairClause } from "../phrases/lasting.ts";
+import { lastingText, unrecoveredClause } from "../phrases/lasting.ts";
 import { STATE_PHRASES } from "../state-text.ts";
 import { underText } from "./prose.ts";
 import { closeAmountText, metricPhrase, metricTitle } from "./spread.ts";
@@ -147,7 +147,7 @@ function unrecoveredText(verdicts: ObjectiveVerdicts): string {
   const where = whereText(verdicts, " under any failure");
   if (verdicts.hadRunbook)
     return `${where}, not even with the runbook${verdicts.outlastsRepair ? " and the repair" : ""}`;
-  return verdicts.damaged.length > 0 ? where : repairClause(verdicts, where);
+  return verdicts.damaged.length > 0 ? where : unrecoveredClause(verdicts, where);
 }
 
 function endlessText(verdicts: ObjectiveVerdicts): string | undefined {

@@ -13,6 +13,7 @@ import { sortTexts } from "../../base/units/lists.ts";
 import { listText, nameText } from "../../base/words.ts";
 import { DATA_METRICS } from "../../experiments/runner/objectives.ts";
 import { failureTurnsOf } from "../../experiments/statistics/failure-runs.ts";
+import { repairOutlookOf } from "../../outages/types.ts";
 import type { Objective } from "../../scenario/objectives.ts";
 import type { Health } from "../data/report.ts";
 import { type EntryOrder, entryOrderOf } from "./entry-order.ts";
@@ -182,8 +183,7 @@ function resultOf(
     unit,
     terms,
     needsRepair,
-    ...(deciding.some(({ needsRestore }) => needsRestore) && { needsRestore: true as const }),
-    ...(deciding.some(({ outlastsRepair }) => outlastsRepair) && { outlastsRepair: true as const }),
+    ...repairOutlookOf(...deciding),
     damaged: outcomeOf(worst)?.stores.flatMap(({ store, damage }) => (damage ? store : [])) ?? [],
     excludesAdded: under === undefined && recovery.some(({ addedFailures }) => addedFailures),
     isOnlyFailure: input.trialFacts.failures?.length === 1,

@@ -11,7 +11,7 @@ import { secondsText } from "../../base/units/duration-text.ts";
 import { capitalised, nameText, subjectText } from "../../base/words.ts";
 import { doubtClause } from "../doubt-text.ts";
 import { harmText } from "../phrases/harms.ts";
-import { repairClause } from "../phrases/lasting.ts";
+import { lastingClause, unrecoveredClause } from "../phrases/lasting.ts";
 import { METRIC_NAMES } from "../recovery-text.ts";
 import { riskClause } from "../risk-text.ts";
 import { stateText } from "../states.ts";
@@ -126,9 +126,9 @@ function clauseOf(reason: Reason): string | Sentence {
     case "lastingOutage":
       if (reason.needsRestore) return nameFirst(`${name} does not recover${when || " from damaged data"}`);
       if (reason.about === "requests")
-        return nameFirst(`${name} does not recover${repairClause(reason, when)}`);
+        return nameFirst(`${name} does not recover${unrecoveredClause(reason, when)}`);
       return nameFirst(
-        `${name} ${reason.of === "etcd" ? "has no quorum" : "accepts no writes"}${reason.outlastsRepair ? repairClause(reason, when) : repairClause(reason) + when}`,
+        `${name} ${reason.of === "etcd" ? "has no quorum" : "accepts no writes"}${lastingClause(reason, when)}`,
       );
     case "missedForPart":
       return nameFirst(partMissClause(reason));

@@ -82,7 +82,7 @@ export function recoveryLines(recovery: RecoveryTable | null, summary: Summary, 
   const sampled = failures.some(({ sampledRuns }) => sampledRuns) ? ", and of the sampled placements" : "";
   const notes = [
     isUnsearched && result.length > 0
-      ? `${UNSEARCHED_NOTE}${hasEndedAtFail ? " --fail-on-risk searches on." : ""}`
+      ? `${UNSEARCHED_NOTE}${hasEndedAtFail ? " See --fail-on-risk." : ""}`
       : "",
     ...scopeSentences(recovery, failures, summary),
     ...yearlySentences(recovery),

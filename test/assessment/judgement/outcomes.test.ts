@@ -672,6 +672,9 @@ describe("the yearly availability", () => {
 describe("an outage that lasts until the end of the run", () => {
   const stuck = { causes: [causeRow("orderedStart", 100, 1000, { ongoing: true })] };
   const withoutQuorum = { conditions: [noLeader(100, null)] };
+  const stalePool = {
+    causes: [causeRow("readOnlyConnection", 100, 1000, { ongoing: true, facts: { needsRestart: true } })],
+  };
   const unrepaired = failureRow({ workload: DB });
 
   it.each<[string, string, number, OutageRun]>([
@@ -683,6 +686,8 @@ describe("an outage that lasts until the end of the run", () => {
       801,
       runOf({ ...LASTING, ...repairedAt(200) }, withoutQuorum),
     ],
+    ["no recovery", "only a step caused it", 800, runOf({ ...LASTING, kind: "step" }, stuck)],
+    ["no recovery", "a pool needs a restart", 800, runOf(LASTING, stalePool)],
     ["until repair", "the failure is never repaired", 800, runOf(LASTING, withoutQuorum)],
     [
       "until repair",

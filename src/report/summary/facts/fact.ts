@@ -4,7 +4,7 @@ import type { ReleasedReasonKind } from "../../../assessment/released-reasons.ts
 import type { ScenarioResults } from "../../../assessment/scenario-results.ts";
 import type { ConditionName } from "../../../base/metrics/conditions.ts";
 import { secondsText } from "../../../base/units/duration-text.ts";
-import type { FailureOutcome, RecoveryTable, RecoveryTime } from "../../../outages/types.ts";
+import type { FailureOutcome, RecoveryTable, RecoveryTime, RepairOutlook } from "../../../outages/types.ts";
 import type { RankedCause } from "../../causes.ts";
 import type { Health, LargeNumber } from "../../data/report.ts";
 import type { StageGroup } from "../../data/timeline-types.ts";
@@ -121,7 +121,7 @@ export function worstNumber(
   };
 }
 
-export type Outage = Pick<RecoveryTime, "course" | "needsRestore" | "outlastsRepair">;
+export type Outage = Pick<RecoveryTime, "course" | keyof RepairOutlook>;
 
 /** Like {@link worstNumber}, for the length of a harm. The length of the run or of the repair is no result. */
 export function durationNumber(label: string, spread: Spread, outage: Outage | null | undefined): FactNumber {
