@@ -9,6 +9,7 @@
  * take one node each. When the node of `web` is lost, its replacement stays Pending, and the answer is a WARN that names the Job.
  */
 
+import { present } from "../base/assert.ts";
 import type { Evidence } from "../base/evidence.ts";
 import { parseSubject } from "../base/metrics/subject.ts";
 import { namePattern } from "../base/name-pattern.ts";
@@ -154,7 +155,7 @@ function usesOf(pods: UnsimulatedPods, run: OutageRun, { facts }: RunContext): U
   const needingReplacements = losses.filter(({ workload, capacity }) => {
     const countBefore = run.facts.workloadPods?.find(({ of }) => of === workload)?.countBefore ?? 0;
     const isStore = facts.stores.some(({ workloads }) => workloads.includes(workload));
-    return isStore || 2 * (capacity?.lostPods ?? 0) > countBefore;
+    return isStore || 2 * present(capacity, "a loss has lost pods").lostPods > countBefore;
   });
   return [
     ...needingReplacements.map(({ workload }) => ({ ...claim, of: workload })),
