@@ -154,9 +154,7 @@ export function joinedIgnoredKinds(problems: readonly Problem[]): Problem[] {
 function commonPath(files: readonly string[]): string {
   const [first = ""] = files;
   if (files.length === 1) return first;
-  let folder = first.slice(0, first.lastIndexOf("/") + 1);
-  while (folder !== "" && !files.every((file) => file.startsWith(folder))) {
-    folder = folder.slice(0, folder.lastIndexOf("/", folder.length - 2) + 1);
-  }
-  return folder === "" ? "." : folder;
+  const steps = first.split("/").slice(0, -1);
+  const folders = steps.map((_, depth) => `${steps.slice(0, depth + 1).join("/")}/`);
+  return folders.findLast((folder) => files.every((file) => file.startsWith(folder))) ?? ".";
 }
