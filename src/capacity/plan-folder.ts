@@ -27,6 +27,7 @@ import { REDUCED_NOTICE } from "../kube/read/reduce/reduce.ts";
 import type { TextFile } from "../kube/read/texts.ts";
 import { MANIFESTS_FOLDER } from "../scenario/init/snapshot.ts";
 import { pathBeside } from "../scenario/paths.ts";
+import { LAYOUTS } from "../scenario/schema/layouts.ts";
 import { PlanJournal, planHead } from "./plan-journal.ts";
 import { isAborted, type PlanHooks, type PlanOptions, PlanStopped } from "./plan-options.ts";
 import { PHASE_TEXTS, type PlanPhase } from "./plan-phases.ts";
@@ -49,6 +50,13 @@ export const PLAN_FILES = {
 const DESIGN_FILES = (["designs", "trials", "alternatives", "replay", "improved"] as const).map(
   (file) => PLAN_FILES[file],
 );
+/** The scenarios of the designs that fail. There is at most one for each layout. */
+export const FAILED_DESIGN_FILES = ["today", ...LAYOUTS].map(failedDesignFile);
+
+export function failedDesignFile(layout: string): string {
+  return `failed-${layout}.yaml`;
+}
+
 /** The sub-folder for the scenario and the manifests that are made from a running cluster. */
 export const CONVERTED_FOLDER = "snapshot";
 
@@ -156,7 +164,7 @@ export class PlanFolder {
         PLAN_FILES.json,
         PLAN_FILES.report,
         PLAN_FILES.planned,
-        ...(isOfDesigns ? DESIGN_FILES : []),
+        ...(isOfDesigns ? [...DESIGN_FILES, ...FAILED_DESIGN_FILES] : []),
         ...(months === undefined && forecast === undefined ? [] : [PLAN_FILES.months, PLAN_FILES.orders]),
         ...(usage.length === 0 ? [] : [PLAN_FILES.usage]),
         // Which counter-examples the search writes is not known yet, so it claims every existing one.

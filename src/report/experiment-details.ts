@@ -41,6 +41,8 @@ export interface LayoutsDetails {
   readonly kind: "Layouts";
   readonly answer: Answer;
   readonly view: LayoutsView;
+  /** The command that runs each layout alone, by its name. */
+  readonly commands?: Readonly<Record<string, string>>;
   /** What a page shows for the generated names of failures, runbooks and nodes. */
   readonly generatedNames?: DisplayNames;
   /** Set without `--objectives`. A FAIL of the runs then does not fail the command. */

@@ -69,5 +69,8 @@ export function decidingCell(
   });
   // A layout that lost by its objectives is to be avoided for a miss, even if another failure does more harm.
   const missRank = (cell: LayoutCell): number => Number(merit === "objectives" && isMissedIn(cell));
-  return behind.sort((a, b) => missRank(b) - missRank(a) || severityOf(b) - severityOf(a))[0];
+  const rtoSeconds = (cell: LayoutCell): number => outcomeOf(cell)?.rto?.value ?? 0;
+  return behind.sort(
+    (a, b) => missRank(b) - missRank(a) || severityOf(b) - severityOf(a) || rtoSeconds(b) - rtoSeconds(a),
+  )[0];
 }

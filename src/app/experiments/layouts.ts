@@ -41,7 +41,12 @@ import type { Experiment, ExperimentKind, FollowUpOptions } from "../../experime
 import { BadInput } from "../../experiments/input/bad-input.ts";
 import type { Version } from "../../experiments/input/derived-scenario.ts";
 import { userFiles } from "../../experiments/input/files.ts";
-import { type OpenedScenario, openScenario } from "../../experiments/input/open-scenario.ts";
+import {
+  type OpenedScenario,
+  openScenario,
+  repeatOptions,
+  replayCommand,
+} from "../../experiments/input/open-scenario.ts";
 import type { ExperimentInputOptions } from "../../experiments/input/options.ts";
 import { inputsOfScenario, policyFiles } from "../../experiments/input/provenance.ts";
 import { OBJECTIVES_FILE } from "../../experiments/results/objective-table.ts";
@@ -69,6 +74,8 @@ import { witnessFiles } from "./witness-files.ts";
 
 interface Layout extends DescribedLayout {
   readonly policyFile: string | undefined;
+  /** Runs it alone. The shards of earlier versions lack it. */
+  readonly command?: string;
   /** The sentence about its unchanged placeholders, if it has any. */
   readonly placeholders?: string | undefined;
   /** Only pages show these. */
@@ -124,10 +131,14 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
       ...(evidence && { placements: reportedFindings(evidence.findings) }),
     };
     const names = setup.layouts.flatMap((layout) => Object.entries(layout.generatedNames ?? {}));
+    const commands = setup.layouts.flatMap(({ header, command }) =>
+      command ? [[header.name, command]] : [],
+    );
     const details: LayoutsDetails = {
       kind: "Layouts",
       answer,
       view,
+      commands: Object.fromEntries(commands),
       isAdvisory,
       generatedNames: Object.fromEntries(names),
     };
@@ -205,6 +216,7 @@ export async function openLayoutsExperiment(
       ...(options.objectives !== true && { isAdvisory: true }),
       context: { ...objectiveContext(scenario.model), separateFailures: [] },
       policyFile: scenario.policies[0]?.file,
+      command: commandOf(layout, scenario, options),
       ...(combinesFailures(scenario.model) && { combinesFailures: true }),
       unmodelled: scenario.unmodelled ?? [],
       placeholders: placeholderSentences(scenario.assumptions)[0],
@@ -285,6 +297,18 @@ export async function openLayoutsExperiment(
       return { layouts, variants, assessed: [...assessed] };
     },
   };
+}
+
+/** `--replications` is left out, because `run` divides that number among the failures. */
+function commandOf(
+  layout: OpenedScenario,
+  { model, policies }: ScenarioModel,
+  { nodes }: ExperimentInputOptions,
+): string {
+  const repeat = repeatOptions(layout);
+  const options = { ...repeat.options, replications: undefined, challenge: undefined };
+  const run = { policy: present(policies[0], "a layout has a policy").name, seed: model.seed };
+  return replayCommand({ ...repeat, options, policies: repeat.policies.slice(0, 1) }, run, nodes);
 }
 
 function combinesFailures({ failures }: Model): boolean {

@@ -47,7 +47,11 @@ async function prepareFiles(
   const planned = plan.planned && plannedComment(plan) + plan.planned.text;
   const replay = planned === undefined ? undefined : await replayOf(plan, planned, execution);
   const link = replay && { file: PLAN_FILES.replay, label: `Replay: ${replay.failure}` };
+  const failed = plan.failed.flatMap(({ scenario }) =>
+    scenario ? [[scenario.file, plannedComment(plan) + scenario.text] as const] : [],
+  );
   const texts = {
+    ...Object.fromEntries(failed),
     [PLAN_FILES.planned]: planned,
     [PLAN_FILES.improved]: plan.improved && plannedComment(plan) + plan.improved.text,
     [PLAN_FILES.json]: `${designJson(plan)}\n`,

@@ -7,7 +7,7 @@ import { withFormerNames } from "../../base/translation.ts";
 import { VERSION } from "../../base/version.ts";
 import type { MultiPoolPlan } from "../../capacity/multi-pool-report.ts";
 import { type CapacityExecution, type CapacityPlan, findPlan } from "../../capacity/plan-capacity.ts";
-import { PLAN_FILES } from "../../capacity/plan-folder.ts";
+import { FAILED_DESIGN_FILES, PLAN_FILES } from "../../capacity/plan-folder.ts";
 import type { PlanOptions } from "../../capacity/plan-options.ts";
 import type { PlanRisks } from "../../capacity/risks.ts";
 import { FIX_FILES, FIXED_FILE, PLAN_NOTICE } from "../../experiments/results/fix-file-names.ts";
@@ -77,7 +77,7 @@ export function writePlanFiles(
     ...witnesses,
     ...fixes,
   ]);
-  for (const path of [...Object.values(PLAN_FILES), ...FIX_FILES])
+  for (const path of [...Object.values(PLAN_FILES), ...FAILED_DESIGN_FILES, ...FIX_FILES])
     if (!texts[path] && !fixes.some(({ file }) => file === path))
       unlessSystemError(() => folder.removeEarlier(path));
 }

@@ -24,6 +24,7 @@ import type { LayoutOmission } from "./candidates.ts";
 import { challenged, challengedChoice, type ScreenDesign } from "./challenged-choice.ts";
 import type { Design } from "./design.ts";
 import { modelOfDesign, scenarioOf } from "./design-scenario.ts";
+import { type FailedDesign, failedDesigns } from "./failed-designs.ts";
 import { type Goal, goalOf, objectivesOf, statedCapacity } from "./goal.ts";
 import { type DesignImprovement, improvedAnswer, improvedNearest } from "./improvement.ts";
 import { isMissed, missedObjectives } from "./misses.ts";
@@ -51,6 +52,8 @@ export interface DesignPlan {
   readonly best: RatedDesign | undefined;
   /** Today's design, and the best or the nearest of each layout. */
   readonly shown: readonly { readonly assessment: RatedDesign; readonly model: Model | undefined }[];
+  /** The shown designs that fail, with what explains that. */
+  readonly failed: readonly FailedDesign[];
   /** One for each objective of the goal, if there is an answer. */
   readonly tradeOffs: readonly TradeOff[];
   readonly conflict: readonly Conflicting[];
@@ -194,16 +197,22 @@ async function planFor(
     refutingRisks(await plannedFor(one), context),
   );
   const conflict = best ? [] : await explained(found, search, { designs, shown });
+  const failed = await failedDesigns(
+    shown.map(({ assessment }) => assessment),
+    search,
+    basis,
+    folder,
+  );
   planFolder.enter("fixes");
   onPhase?.(best ? "Improving the answer" : "Improving the nearest design");
-  const failed = [
+  const improvable = [
     ...shown,
     ...conflict.flatMap(({ relaxed }) => (relaxed?.value === undefined ? [] : relaxed)),
   ];
   const improvement = best
     ? await improvedAnswer(best, tradeOffs, search, basis)
     : await improvedNearest(
-        failed.map(({ assessment }) => assessment),
+        improvable.map(({ assessment }) => assessment),
         search,
         basis,
       );
@@ -215,6 +224,7 @@ async function planFor(
     omitted: search.omitted,
     best,
     shown,
+    failed,
     tradeOffs,
     conflict,
     otherCapacity,

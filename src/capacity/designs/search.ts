@@ -13,6 +13,7 @@
  */
 
 import type { Risk } from "../../assessment/challenge/risks.ts";
+import type { ScenarioResults } from "../../assessment/scenario-results.ts";
 import { assert, present } from "../../base/assert.ts";
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.ts";
 import { sumOf } from "../../base/units/lists.ts";
@@ -155,10 +156,7 @@ export class DesignSearch {
     const scenario = scenarioOf(design, nodes, this.#basis, this.goal);
     const cases: [DesignTrial, TrialCase[]][] = [];
     for (const trial of trials) {
-      const [{ stage }] = present(
-        [...this.#trials].find(([, one]) => one === trial),
-        "a trial has a case",
-      );
+      const { stage } = this.#caseOf(trial);
       const own = await this.#runner.casesOf({ scenario, goal: this.goal, stage });
       // Nodes are chosen by the pods that they hold, which a change can alter.
       const same = own.find(({ failure }) => failure.name === trial.failure.name);
@@ -171,6 +169,11 @@ export class DesignSearch {
       retrials,
     );
     return cases.map(([old, own]) => [old, own.flatMap((one) => retrials.get(one) ?? [])]);
+  }
+
+  /** Repeats a trial, because its runs were not kept. */
+  resultsOf(trial: DesignTrial): Promise<ScenarioResults> {
+    return this.#runner.resultsOf(this.#caseOf(trial));
   }
 
   async trialsOfToday(last: TrialStage): Promise<readonly DesignTrial[]> {
@@ -377,6 +380,14 @@ export class DesignSearch {
     const trials = await this.#runner.run(cases, label);
     for (const [index, one] of cases.entries())
       this.#trials.set(one, present(trials[index], "every case has a trial"));
+  }
+
+  #caseOf(trial: DesignTrial): TrialCase {
+    const [trialCase] = present(
+      [...this.#trials].find(([, tried]) => tried === trial),
+      "a trial has a case",
+    );
+    return trialCase;
   }
 
   #trialsOf(cases: readonly TrialCase[]): DesignTrial[] {

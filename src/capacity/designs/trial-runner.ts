@@ -7,6 +7,7 @@
 import { assess } from "../../assessment/assess.ts";
 import { type RunsToSimulate, wholeRun } from "../../assessment/own-runs.ts";
 import { DESIGN_TRIAL } from "../../assessment/released-reasons.ts";
+import type { ScenarioResults } from "../../assessment/scenario-results.ts";
 import { present } from "../../base/assert.ts";
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.ts";
 import type { Replication } from "../../base/metrics/replication.ts";
@@ -177,6 +178,24 @@ export class TrialRunner {
     if (trials.length < batch.length || isAborted(this.#execution)) throw new PlanStopped(this.#folder);
     this.runs += sumOf(batch, ({ rounds }) => rounds.length);
     return trials;
+  }
+
+  /** Repeats the runs of a trial for a diagnosis. They tell the search nothing new, so they do not count. */
+  async resultsOf(trialCase: TrialCase): Promise<ScenarioResults> {
+    const { goal, failure, rounds } = trialCase;
+    const model = await this.#modelOf(trialCase);
+    const responseTimes = measuresResponseTimes(goal.objectives, this.#execution);
+    const compiled = { ...model, options: { ...model.options, responseTimes } };
+    const objectives = goal.objectives.flatMap(({ under, ...objective }) =>
+      under === undefined || isAmong(under, failure) ? objective : [],
+    );
+    const runs = { keep: wholeRun, replications: rounds.map(({ replication }) => replication) };
+    const pool = poolOf(this.#execution);
+    const assessment = await assess({ compiled, objectives, purpose: "plan", runs }, "runs", pool);
+    const failed = assessment?.ownRuns.failed ?? [];
+    if (failed.length > 0) this.#execution.onFailedRuns?.(failed);
+    if (assessment === undefined || failed.length > 0) throw new PlanStopped(this.#folder);
+    return assessment.results;
   }
 
   #storedTrial(trialCase: TrialCase): DesignTrial | undefined {

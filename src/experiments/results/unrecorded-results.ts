@@ -19,6 +19,7 @@ interface Index {
 }
 
 export const COUNTER_EXAMPLE = /^counter-example-[0-9]+\.yaml$/;
+const FAILED_DESIGN = /^failed-[a-zA-Z]+\.yaml$/;
 
 const START_BYTES = 1 << 14;
 const REPORT = / · Seatrial<\/title>/;
@@ -104,7 +105,13 @@ function planFiles({ seatrial }: Index, folder: string): string[] {
   return [
     ...matching(REPORT, "report.html", "replay.html"),
     ...matching(/^design,layout,etcd,/m, "designs.csv"),
-    ...matching(/^# .*\r?\n#\r?\n# Written by seatrial plan\./, "planned.yaml", "improved.yaml", FIXED_FILE),
+    ...matching(
+      /^# .*\r?\n#\r?\n# Written by seatrial plan\./,
+      "planned.yaml",
+      "improved.yaml",
+      FIXED_FILE,
+      ...namesIn(".").filter((name) => FAILED_DESIGN.test(name)),
+    ),
     ...matching(/^# Written by seatrial plan\./, PATCH_FILE),
     ...matching(/^month,date,pods,nodes,cost,currency,/m, "plan.csv"),
     ...matching(/^orderByMonth,orderByDate,month,date,action,/m, "orders.csv"),

@@ -11,6 +11,7 @@ import { PLAN_FILES } from "../../capacity/plan-folder.ts";
 import { addedLatencyText, slowestService } from "../added-latency.ts";
 import { resultWord } from "../data/service-states.ts";
 import type { DesignAnswer } from "../designs/answer.ts";
+import { failedDesignTexts } from "../designs/failures.ts";
 import {
   type FailureColumn,
   failureColumns,
@@ -23,6 +24,7 @@ import { designName, moneyText, monthly } from "../designs/words.ts";
 import { inventoryLineText } from "../inventory-text.ts";
 import { NONE } from "../terminal/estimates.ts";
 import { type OfferedColumn, withinFirstScreen } from "./column-budget.ts";
+import { failedCandidateNotes } from "./failed-candidates.ts";
 import { REQUEST_LATENCY_NOTE } from "./layouts.ts";
 import { type ComparisonReader, doubtNotesOf, rankedNotes, riskNotesOf } from "./notes.ts";
 import type { ComparisonCell, ComparisonTable, ComparisonView } from "./types.ts";
@@ -31,7 +33,8 @@ import type { ComparisonCell, ComparisonTable, ComparisonView } from "./types.ts
 const RANKS = {
   remarks: [0, 0, 0, 1, 1, 2, 2],
   notes: [0, 0.5, 1, 1, 2, 2, 3, 3],
-  reasons: [0, 2, 4, 4, 4, 7, 7, 7],
+  reasons: [0, 1.1, 2, 4, 4, 7, 7, 7, 7],
+  commands: [1.2, 2.5, 4.5, 7, 7, 7, 7, 7, 7],
 };
 const SIZING_NOTE = "The plan has sized each design but today's.";
 /** The usual widths of the cells, such as `until repair`. */
@@ -39,17 +42,7 @@ const WIDTHS = { nodes: 5, figure: 7, recovery: 12, result: 9 };
 
 export function designsComparison(
   plan: DesignPlan,
-  {
-    verdict,
-    judgement,
-    remarks,
-    notes,
-    reasons,
-    method,
-    assumptions,
-    inventory,
-    inventoryLines,
-  }: DesignAnswer,
+  { verdict, judgement, remarks, notes, method, assumptions, inventory, inventoryLines }: DesignAnswer,
   reader: ComparisonReader = {},
 ): ComparisonView {
   return {
@@ -71,9 +64,10 @@ export function designsComparison(
         ...doubtNotesOf({ judgement }, reader),
         ...riskNotesOf(plan.placements?.risks ?? [], "", { ...reader, hasOnePolicy: true }),
       ],
-      rankedNotes(
-        reasons.map(({ text }) => text),
-        RANKS.reasons,
+      failedCandidateNotes(
+        failedDesignTexts(plan, reader.folder === undefined),
+        (index) => ({ text: RANKS.reasons[index], command: RANKS.commands[index] }),
+        reader.folder === undefined ? "See it fail, in the folder of this report:" : undefined,
       ),
     ],
     assumptions,

@@ -1,6 +1,6 @@
 /** Describes a comparison of layouts, with a row for each layout. */
 
-import { isMissedIn, isUndecidedIn } from "../../assessment/choice/layouts/layout-judgement.ts";
+import { isKnownToMiss, isUndecidedIn } from "../../assessment/choice/layouts/layout-judgement.ts";
 import {
   hasClusters,
   hasVerdicts,
@@ -36,6 +36,7 @@ import { NONE } from "../terminal/estimates.ts";
 import { calleeSentence } from "../uncovered-text.ts";
 import { furtherSentences, missNotes, requiredNotes, warningNotes } from "./answer-notes.ts";
 import { type OfferedColumn, withinFirstScreen } from "./column-budget.ts";
+import { withFailedLayouts } from "./failed-layouts.ts";
 import { type FailureGroup, failureColumn, failureGroups } from "./layout-failures.ts";
 import { answerParts, type ComparisonReader, rankedNotes } from "./notes.ts";
 import { type CandidateResult, resultColumn } from "./result-column.ts";
@@ -44,7 +45,7 @@ import type { ComparisonColumn, ComparisonTable, ComparisonView } from "./types.
 export const REQUEST_LATENCY_NOTE = "Request latency is what the network and commits normally add.";
 
 export function layoutsComparison(
-  { answer, view }: LayoutsDetails,
+  { answer, view, commands }: LayoutsDetails,
   verdicts: readonly VariantVerdict[],
   reader: ComparisonReader = {},
 ): ComparisonView {
@@ -56,7 +57,7 @@ export function layoutsComparison(
     table: tableOf(ranking, view),
     reasons: [
       warningNotes(answer, reader),
-      furtherSentences(answer),
+      withFailedLayouts(furtherSentences(answer), ranking, commands),
       rankedNotes([calleeText(ranking)]),
       missNotes(verdicts),
     ],
@@ -136,6 +137,7 @@ function tableOf(ranking: LayoutRanking, view: LayoutsView): ComparisonTable {
     rows: ranked.map((layout) => ({
       name: layout.name,
       isChosen: chosen.includes(layout) && isRecommended(ranking),
+      isExplained: layout.cells.some(isKnownToMiss),
     })),
     columns: withinFirstScreen(
       offeredColumns(ranking, shownFailureGroups(ranking, view)),
@@ -202,7 +204,7 @@ function resultColumns(layouts: readonly RatedLayout[]): ComparisonColumn[] {
 
 function resultOf({ cells, hasUntested }: RatedLayout): CandidateResult {
   const isAtRisk = cells.some((cell) => outcomeOf(cell)?.atRisk);
-  if (cells.some((cell) => isMissedIn(cell) && !isUndecidedIn(cell))) return { result: "missed", isAtRisk };
+  if (cells.some(isKnownToMiss)) return { result: "missed", isAtRisk };
   if (cells.some(isUndecidedIn)) return { result: "undecided", isAtRisk };
   return { result: hasUntested || !cells.some(hasVerdicts) ? "untested" : "met", isAtRisk };
 }

@@ -54,6 +54,8 @@ export interface ComparisonNote extends Note {
   readonly rank?: number | undefined;
   /** Set if it is one of several causes. The first screen counts those that it leaves out. */
   readonly isCause?: boolean;
+  /** Set if its command belongs to the note before it. The terminal indents it, and drops its text if both need two lines. */
+  readonly continuesNote?: boolean;
 }
 
 export interface ComparisonTable {
@@ -81,6 +83,8 @@ export interface ComparisonCandidate {
   readonly isChosen: boolean;
   /** Set if the first screen shows it even if it leaves out other rows, as it does the baseline. */
   readonly isKept?: boolean | undefined;
+  /** Set if a note says why it fails. A full screen then leaves out its further figures, unless they miss an objective. */
+  readonly isExplained?: boolean | undefined;
 }
 
 export interface ComparisonColumn {

@@ -16,14 +16,13 @@ import { omissionSentence } from "../summary/omissions.ts";
 import { assumptionsOf } from "./assumptions.ts";
 import { designReasonSentence, notesOf, unsearchedTexts } from "./caveats.ts";
 import { changesFromToday, type DesignChange, storeTexts } from "./changes.ts";
-import { shownDesigns, writeLatencyOf } from "./figures.ts";
+import { writeLatencyOf } from "./figures.ts";
 import { improvedVerdict, improvementTexts, stricterOf } from "./improvement.ts";
 import {
   changedObjectiveText,
   designName,
   designPhrase,
   differenceText,
-  layoutName,
   metricValue,
   missText,
   moneyText,
@@ -32,8 +31,6 @@ import {
 } from "./words.ts";
 
 export interface DesignAnswer extends PlanOpening {
-  /** Why the designs in the table fail. Those that are cheaper than the answer come first. */
-  readonly reasons: readonly { readonly text: string; readonly isCheaper: boolean }[];
   /** What each objective costs, in short and in sentences. */
   readonly tradeOffs: TextTable | undefined;
   readonly alternatives: readonly string[];
@@ -51,7 +48,6 @@ export function designAnswer(plan: DesignPlan): DesignAnswer {
   const sentences = best ? choiceTexts({ ...plan, best }) : conflictTexts(plan);
   return {
     ...openingOf(plan, sentences, notes),
-    reasons: reasonsOf(plan),
     tradeOffs: best && plan.tradeOffs.length > 0 ? tradeOffTable(best, plan) : undefined,
     alternatives: best ? [...unsearchedTexts(plan), ...alternativesOf(best, plan)] : [],
     changes: best && model ? changesFromToday(best, model, plan) : [],
@@ -114,29 +110,6 @@ function conflictTexts(plan: DesignPlan): string[] {
   if (objectives.length === 0) return [`${none} passes, and looser bounds would not change that.`];
   if (objectives.length === 1) return [`${none} meets this objective: ${objectives[0]}.`];
   return [`${none} meets these objectives together: ${objectives.join("; ")}.`];
-}
-
-function reasonsOf(plan: DesignPlan): DesignAnswer["reasons"] {
-  const failed = shownDesigns(plan).flatMap(({ assessment }) => {
-    const [miss] = assessment.misses;
-    const isCheaper = assessment.nodes === undefined || assessment.price <= (plan.best?.price ?? Infinity);
-    return miss === undefined
-      ? []
-      : {
-          name: layoutName(assessment.design.layout, plan),
-          why: missText(worstLike(miss, assessment.misses, plan.goal.objectives), plan),
-          isCheaper: isCheaper || assessment.design.layout === "today",
-        };
-  });
-  return [...Map.groupBy(failed, ({ why }) => why)]
-    .map(([why, same]) => ({
-      text: `${listText(
-        same.map(({ name }) => name),
-        4,
-      )}: ${why}.`,
-      isCheaper: same.some(({ isCheaper }) => isCheaper),
-    }))
-    .sort((a, b) => Number(b.isCheaper) - Number(a.isCheaper));
 }
 
 function tradeOffTable(best: RatedDesign, plan: DesignPlan): TextTable {

@@ -47,7 +47,7 @@ import type { Explanation, ObjectiveResult, ServiceRow } from "./types.ts";
 import { slowestRecovery } from "./worst-run.ts";
 
 /** What a verdict is about. Without `of`, it is whatever was harmed the most. */
-interface Subject {
+export interface Subject {
   readonly harm: "requests" | "data" | "state";
   readonly of?: string | undefined;
   readonly failure?: string | undefined;
@@ -76,6 +76,11 @@ export function explanationOf(
 ): Explanation {
   const { cause, ...steps } = explainTopic(sources, judgement, topic);
   return { cause: [...topic.unsaid, ...cause.filter((text) => !said.includes(text))], ...steps };
+}
+
+/** The beginning of the cause, for a place that has no room for the course of the outage. */
+export function briefCause({ cause, hasReason }: Explanation): string | undefined {
+  return cause.length === 0 ? undefined : cause.slice(0, hasReason ? 2 : 1).join(" ");
 }
 
 function explainTopic(sources: FactSources, judgement: Judgement, { reason, objective }: Topic): Explanation {
@@ -107,11 +112,12 @@ function explainTopic(sources: FactSources, judgement: Judgement, { reason, obje
     : NONE;
   const shortage = capacityRemedy(judgement);
   const decides = decidingStep(deciding, under(deciding.failure, sources));
+  const diagnosis = { cause: found.cause, ...(found.hasReason && { hasReason: found.hasReason }) };
   // Nothing needs a remedy before it is known to be missed.
-  if (fails(judgement) && decides !== undefined) return { cause: found.cause, decides };
+  if (fails(judgement) && decides !== undefined) return { ...diagnosis, decides };
   // More nodes do not help pods that a constraint keeps Pending.
   const isConstrained = found.setting !== undefined && found.setting !== "resources.requests";
-  if (shortage && !isConstrained) return { cause: found.cause, remedy: shortage.remedy };
+  if (shortage && !isConstrained) return { ...diagnosis, remedy: shortage.remedy };
   const step =
     decides ?? (found.remedy === undefined && !fails(judgement) ? requiringStep(deciding) : undefined);
   return { ...found, ...(step !== undefined && { decides: step }) };
@@ -140,7 +146,10 @@ function under(failure: string | undefined, sources: FactSources): FactSources {
   return underFailures.find(({ input }) => input.failure === (failure ?? input.failure)) ?? sources;
 }
 
-function harmExplanation({ harm, of, failure, causedBy, wasDown }: Subject, all: FactSources): Explanation {
+export function harmExplanation(
+  { harm, of, failure, causedBy, wasDown }: Subject,
+  all: FactSources,
+): Explanation {
   const sources = under(failure, all);
   switch (harm) {
     case "data":
@@ -245,7 +254,8 @@ function outageExplanation(
   const needsRepair = outcome?.rows.some((row) => row.of === service.of && row.rto?.course === "untilRepair");
   const needsRunbook = (needsRepair || isUnrecovered(service)) && cause.roots.includes("needsRunbook");
   const remedy = needsRunbook && outcome ? wayBackRemedy(outcome) : undefined;
-  if (remedy !== undefined) return { cause: sentences, remedy };
+  const hasReason = sentences[1] === cause.note && ({ hasReason: true } as const);
+  if (remedy !== undefined) return { cause: sentences, ...hasReason, remedy };
   const steps = risk?.fix
     ? riskSteps(risk, sources)
     : {
@@ -253,7 +263,7 @@ function outageExplanation(
         ...remedyOf(cause),
         ...(witnessed && { witness: witnessed.witness }),
       };
-  return { ...steps, cause: sentences };
+  return { ...steps, cause: sentences, ...hasReason };
 }
 
 function fasterCopyRemedy(

@@ -170,27 +170,42 @@ function isOpen({ cells }: RatedLayout): boolean {
   );
 }
 
-/** Names the worst layouts, each with the failure under which it falls furthest behind the chosen one. */
-function avoidSentences({ chosen: [best], steps }: LayoutRanking): string[] {
-  const sentences = steps.flatMap(({ merit, removed }) =>
-    removed.toReversed().flatMap((layout) => {
-      const { name } = layout;
-      if (merit === "objectives" && isOpen(layout))
-        return `The runs are too short to decide the objectives of ${name}.`;
-      if (merit === "isolation") return `Avoid ${name}, which ${breaksText(layout.rules.broken)}.`;
-      if (merit === "placement") return `Avoid ${name}, which leaves pods Pending without any failure.`;
-      const worst = decidingCell(layout, best, merit);
-      if (worst === undefined) return [];
-      const shortfall = shortfallOf(outcomeOf(worst));
-      const isMiss = isMissedIn(worst) && !OUTAGES.some((one) => one === shortfall);
-      const [missed] = missedIn(worst);
-      const objective = missed
-        ? `its ${METRIC_NAMES[missed.objective.metric] ?? missed.objective.metric}`
-        : "an";
-      return `Avoid ${name}: under ${worst.failure}, ${isMiss || !shortfall ? `it misses ${objective} objective` : clauseOf(shortfall, [worst])}.`;
-    }),
+/** Names the worst layouts. */
+function avoidSentences(ranking: LayoutRanking): string[] {
+  const sentences = ranking.steps.flatMap(({ merit, removed }) =>
+    removed.toReversed().flatMap((layout) => avoidSentence(layout, merit, ranking) ?? []),
   );
-  return sentences.slice(0, AVOIDED_MAX);
+  return [...new Set(sentences)].slice(0, AVOIDED_MAX);
+}
+
+/** The sentences about the layouts that lost by a miss. The notes of a comparison say more about each. */
+export function avoidedMissSentences(ranking: LayoutRanking): string[] {
+  return lostByMiss(ranking).flatMap((layout) => avoidSentence(layout, "objectives", ranking) ?? []);
+}
+
+function lostByMiss({ steps }: LayoutRanking): RatedLayout[] {
+  return steps
+    .flatMap(({ merit, removed }) => (merit === "objectives" ? removed : []))
+    .filter(({ cells }) => cells.some((cell) => missedIn(cell).length > 0));
+}
+
+/** Names the failure under which the layout falls furthest behind the chosen one. Several that miss share a sentence. */
+function avoidSentence(layout: RatedLayout, merit: LayoutMerit, ranking: LayoutRanking): string | undefined {
+  const { name } = layout;
+  const missing = lostByMiss(ranking).map((lost) => lost.name);
+  if (ranking.passes && missing.length > 1 && missing.includes(name))
+    return `Avoid ${listText(missing)}, which miss an objective.`;
+  if (merit === "objectives" && isOpen(layout))
+    return `The runs are too short to decide the objectives of ${name}.`;
+  if (merit === "isolation") return `Avoid ${name}, which ${breaksText(layout.rules.broken)}.`;
+  if (merit === "placement") return `Avoid ${name}, which leaves pods Pending without any failure.`;
+  const worst = decidingCell(layout, ranking.chosen[0], merit);
+  if (worst === undefined) return undefined;
+  const shortfall = shortfallOf(outcomeOf(worst));
+  const isMiss = isMissedIn(worst) && !OUTAGES.some((outage) => outage === shortfall);
+  const [missed] = missedIn(worst);
+  const objective = missed ? `its ${METRIC_NAMES[missed.objective.metric] ?? missed.objective.metric}` : "an";
+  return `Avoid ${name}: under ${worst.failure}, ${isMiss || !shortfall ? `it misses ${objective} objective` : clauseOf(shortfall, [worst])}.`;
 }
 
 function clauseOf(shortfall: LayoutShortfall, cells: RatedLayout["cells"]): string {

@@ -19,7 +19,7 @@ import { incidentSentence, incidentsOf, stepIncidentsOf, stepSentence } from "..
 import { assumptionsOf } from "./assumptions.ts";
 import { ownMissSentence } from "./challenge-text.ts";
 import { type ComparisonAnswer, comparisonAnswer } from "./comparison.ts";
-import { explanationOf } from "./explanation.ts";
+import { explanationOf, harmExplanation, type Subject } from "./explanation.ts";
 import { missedRtoExpiry } from "./facts/expiry.ts";
 import { type FactSources, outcomeIn } from "./facts/fact.ts";
 import { rankedFacts } from "./facts/table.ts";
@@ -31,7 +31,7 @@ import { scenarioVerdict } from "./scenario-verdict.ts";
 import { failureRows, isHarmed, serviceRows } from "./services.ts";
 import { PolicyResults } from "./spread.ts";
 import { stateAssumptions } from "./state-assumptions.ts";
-import type { KeyNumber, Summary, WorstRun } from "./types.ts";
+import type { Explanation, KeyNumber, Summary, WorstRun } from "./types.ts";
 import { missSentences, withUnmodelled } from "./unmodelled.ts";
 import { mostHarmfulRun, worstRunBy } from "./worst-run.ts";
 
@@ -112,6 +112,12 @@ export function summaryOf(given: ScenarioResults, replayCommand?: ReplayCommand)
   const { unmodelled = [] } = input;
   const qualified = openedWith(missSentences(unmodelled), withUnmodelled(summary, unmodelled));
   return withLabel(withFailedRuns(qualified, input), input.omission, input.onlyFailure);
+}
+
+/** The explanation that a summary has if its verdict is about this harm. The results have one policy. */
+export function explainHarm(input: ScenarioResults, subject: Subject): Explanation {
+  const policy = present(input.policies[0], "results have a policy");
+  return harmExplanation(subject, sourcesOf(input, policy, inputsByFailure(input)));
 }
 
 function inputsByFailure(input: ScenarioResults): Map<string, ScenarioResults> {

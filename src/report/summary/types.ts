@@ -128,6 +128,8 @@ export interface Opening {
 export interface Explanation {
   /** The most important sentence comes first. */
   readonly cause: readonly string[];
+  /** Set if the second sentence is the reason for the first, so that a place for only one cause shows both. */
+  readonly hasReason?: true;
   readonly remedy?: string;
   /** Set if the remedy was simulated, and removes the miss. */
   readonly isSimulated?: true;

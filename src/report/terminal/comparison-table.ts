@@ -4,12 +4,15 @@ import { present } from "../../base/assert.ts";
 import { counted } from "../../base/text-table.ts";
 import { markedNames, markedText, tableNotes } from "../comparison/marks.ts";
 import type { ComparisonColumn, ComparisonTable } from "../comparison/types.ts";
-import { type Section, whole } from "./screen.ts";
+import { type Form, type Section, whole } from "./screen.ts";
 import { joinedSections, type Line, styledLines } from "./styles.ts";
 import { columnBlocks, proseWidth, wrapped } from "./wrap.ts";
 
 /** The ranks of the successive rows, apart from those that are kept anyway. The last is that of all further rows. */
 const ROW_RANKS = [0, 0, 1, 1, 1, 1, 3, 3, 3, 3, 7];
+/** The first rows precede the notes that say why candidates fail, and the further figures of those candidates follow them. */
+const EXPLAINED_ROWS_RANK = 0.5;
+const EXPLAINED_FIGURES_RANK = 1.22;
 const FIRST_SCREEN_ROWS_MAX = 30;
 /** A title is wrapped down to this width before a second block is started. */
 const TITLE_WIDTH_MIN = 8;
@@ -27,10 +30,26 @@ export function comparisonTableSection(
     rank: present(ROW_RANKS[Math.min(last, ROW_RANKS.length - 1)], "the index is in the list"),
     shown: [...rows.keys()].filter((index) => index <= last || rows[index]?.isKept),
   }));
-  return forms.map(({ rank, shown }) => ({
-    rank,
-    lines: comparisonTableLines(table, columns, shown, width, restIn),
-  }));
+  const formsOf = (some: readonly ComparisonColumn[], rankMin: number): Section =>
+    forms.map(({ rank, shown }) => ({
+      rank: Math.max(rank, rankMin),
+      lines: comparisonTableLines(table, some, shown, width, restIn),
+    }));
+  if (!rows.some(({ isExplained }) => isExplained)) return formsOf(columns, 0);
+  const brief = columns.map((column) => withBriefCells(column, table));
+  const isEarly = ({ rank }: Form): boolean => rank < EXPLAINED_FIGURES_RANK;
+  const early = formsOf(brief, 0)
+    .filter(isEarly)
+    .map((form) => ({ ...form, rank: Math.min(form.rank, EXPLAINED_ROWS_RANK) }));
+  // No later form may trade a row for the further figures.
+  return [...early, ...formsOf(columns, EXPLAINED_FIGURES_RANK).slice(early.length - 1)];
+}
+
+function withBriefCells(column: ComparisonColumn, { rows }: ComparisonTable): ComparisonColumn {
+  const cells = column.cells.map((cell, index) =>
+    rows[index]?.isExplained ? { ...cell, below: cell.below?.filter(({ isMiss }) => isMiss) } : cell,
+  );
+  return { ...column, cells };
 }
 
 /** `shown` has the indices of the rows to draw. */

@@ -44,6 +44,7 @@ interface GrowingExtra {
 
 const ASSUMPTION_RANKS = [0, 2.5, 2.5, 7];
 const ASSUMPTION_LINES_MAX = 3;
+const TABLE_FILE_RANK = 1.25;
 
 /** The `extras` follow the reasons. */
 export function comparisonLines(
@@ -62,7 +63,7 @@ export function comparisonLines(
       ...reasons.map((notes) => [notesSection(notes, layout)]),
       ...extras.map((extra) => ("sections" in extra ? extra.sections : [extraSection(extra, showAll)])),
       [whole(0, showAll ? inventoryListLines(view.inventory, proseWidth(width)) : [])],
-      [assumptionSection(assumptions, layout), whole(0, fileLines(view, layout))],
+      [assumptionSection(assumptions, layout), fileSection(view, layout)],
     ],
     linesMax,
   );
@@ -98,15 +99,17 @@ function omissionLines(omitted: readonly ComparisonNote[], { restIn }: Compariso
   return styledLines([restIn === undefined ? `--details has ${parts}.` : `${parts} (${restIn}).`], "dim");
 }
 
-function noteLines({ text, command, table }: ComparisonNote, { width, program }: ComparisonLayout): Line[] {
+function noteLines(
+  { text, command, table, continuesNote }: ComparisonNote,
+  { width, program }: ComparisonLayout,
+): Line[] {
   const line = proseWidth(width);
   const lines = [...wrapped(text, line, "  "), ...(table ? headedBlocks(table, width) : [])];
   if (command === undefined) return lines;
   const typed = withProgram(command, program);
-  const joined = `${text} ${typed}`;
-  return table === undefined && widthOf(joined) <= line
-    ? [displayed(joined)]
-    : [...lines, ...commandLines(typed, width)];
+  const joined = `${continuesNote ? "  " : ""}${text} ${typed}`;
+  if (table === undefined && widthOf(joined) <= line) return [displayed(joined)];
+  return [...(continuesNote ? [] : lines), ...commandLines(typed, width)];
 }
 
 function assumptionSection(
@@ -128,6 +131,13 @@ function assumptionSection(
     return wrapped(`Assumed: ${[...assumptions.slice(0, count), ...more].join("; ")}.`, line, "  ");
   });
   return forms.filter(({ lines }, index) => index === 0 || lines.length <= ASSUMPTION_LINES_MAX);
+}
+
+/** The name of the table's file gives way to the notes on the candidates that fail. */
+function fileSection(view: ComparisonView, layout: ComparisonLayout): Section {
+  const lines = fileLines(view, layout);
+  if (layout.showAll || !view.table?.rows.some(({ isExplained }) => isExplained)) return whole(0, lines);
+  return [...whole(0, fileLines({ ...view, table: undefined }, layout)), ...whole(TABLE_FILE_RANK, lines)];
 }
 
 function fileLines(

@@ -25,10 +25,13 @@ export function proseLines(texts: readonly string[], width: number): string[] {
   return texts.flatMap((text) => wrapped(text, width, "  "));
 }
 
+/** The space before an option, if an even number of quotes follows it. */
+const UNQUOTED_OPTION = / (?=--)(?=(?:[^']*'[^']*')*[^']*$)/;
+
 /** Indents a shell command, and continues it with backslashes before an option that does not fit. */
 export function commandLines(command: string, width: number): string[] {
   // A break inside a quoted word would change the word.
-  const parts = command.includes("'") ? [command] : command.split(/ (?=--)/);
+  const parts = command.includes("\\'") ? [command] : command.split(UNQUOTED_OPTION);
   const lines = command.length + 2 <= width ? [command] : filledLines(parts, width - 4, width - 6);
   return lines.map(
     (line, index) => `${index === 0 ? "  " : "    "}${line}${index < lines.length - 1 ? " \\" : ""}`,

@@ -103,6 +103,8 @@ function checkScreen(audit: ScreenAudit, csv: (file: string) => CsvRow[], boundS
   audit.sentence(`${AMOUNT} would cost no less`, () => [
     count({ result: "dearer" }) + count({ result: "met" }),
   ]);
+  audit.sentence(`does not recover \\(objective: ${AMOUNT}\\)`, () => [boundSeconds]);
+  audit.sentence(String.raw`See it fail: seatrial run out/failed-\w+\.yaml`, () => []);
   audit.sentence(
     `([a-z ]+): under ([a-z ]+), the RTO of web is ${AMOUNT} \\(objective: ${AMOUNT}\\)`,
     (layout, failure) => {
@@ -125,7 +127,10 @@ function checkScreen(audit: ScreenAudit, csv: (file: string) => CsvRow[], boundS
   audit.sentence(`RTO of web ≤ ${AMOUNT}`, () => [boundSeconds]);
   audit.sentence("Simulated: 1 Service,", () => []);
   // A fix names settings, and the last count is that of the report's assumptions. Neither is a result.
-  audit.sentence(String.raw`(?:Fixes|without success): .*?\.(?= |$)|\d+ more \(in the report\)`, () => []);
+  audit.sentence(
+    String.raw`(?:Fixes|without success): .*?\.(?= |$)|\d+ (?:more|further causes?) \(in the report\)`,
+    () => [],
+  );
   audit.ignoreNames(designs.flatMap(({ etcd }) => (etcd ? `etcd ${etcd}` : [])));
 }
 

@@ -12,6 +12,7 @@ import {
   where,
 } from "./screen-audit.ts";
 
+const SCREEN_LINES = 30;
 const NAMES = ["north", "south", "west"];
 const FAILURES = {
   "a-lost": "kind: power, scope: { centre: a }",
@@ -118,7 +119,8 @@ function checkScreen(
 
   // The columns are read from left to right, so "Other failures" has what no column before it had.
   const shown = new Set<CsvRow>();
-  const table = audit.table(input.names, (layout, title) => {
+  const omittedLines = new Map<string, number>();
+  const table = audit.table(input.names, (layout, title, text) => {
     const rows = where(recovery, { layout });
     if (title === "Nodes") return highest(layout, "nodes");
     if (title === "Price a month") return highest(layout, "pricePerMonth");
@@ -132,8 +134,17 @@ function checkScreen(
         : row.class === CLASSES[title] || title === `Under ${row.failure}`,
     );
     for (const row of ofColumn) shown.add(row);
-    return ofColumn.length === 0 ? undefined : worstOf(ofColumn);
+    if (ofColumn.length === 0) return undefined;
+    const lines = worstOf(ofColumn);
+    const isBrief = rows.some((row) => row.missedObjectives) && !text.includes(" / ");
+    if (isBrief) omittedLines.set(layout, Math.max(omittedLines.get(layout) ?? 0, lines.length - 1));
+    return joined(isBrief ? lines.slice(0, 1) : lines, " / ");
   });
+  const omitted = [...omittedLines.values()].reduce((sum, count) => sum + count, 0);
+  audit.require(
+    omitted === 0 || audit.lineCount + omitted > SCREEN_LINES,
+    "the row of a layout that fails is shortened only on a full screen",
+  );
   audit.require(table.titles.includes("Nodes"), "the table has the nodes");
   audit.require(shown.size === recovery.length, "every failure counts in a column");
   audit.require(
@@ -162,7 +173,16 @@ function checkScreen(
     recovered.length,
     shared.length,
   ]);
-  audit.sentence(`(?:≤|the objective is) ${AMOUNT}`, () => [input.rtoSeconds]);
+  audit.sentence(
+    `((?:${name})(?:(?:,| and) (?:${name}))*), under (${failure}): The RTO of web is ${AMOUNT}`,
+    (layouts, lost) => {
+      const rows = where(recovery, { layout: layouts.split(/,| /)[0] ?? "", failure: lost });
+      return [layouts, lost, Math.max(...numbersOf(rows, "rtoSeconds"))];
+    },
+  );
+  // The tests of failed-candidates.ts compare a cause with that of `run`.
+  audit.sentence(String.raw`Cause: [^.]*\.|--seed \d+`, () => []);
+  audit.sentence(`(?:≤|the objective is(?: at most)?) ${AMOUNT}`, () => [input.rtoSeconds]);
   audit.sentence(
     `With (${name}), ([a-zA-Z ]+) under (?:${failure}), (?:${failure}) and ${AMOUNT} more`,
     (layout, clause) => {
@@ -192,7 +212,8 @@ const SHORTFALLS = {
   ended: "unknown",
 };
 
-function worstOf(rows: readonly CsvRow[]): Expected {
+/** Returns the lines of a cell. */
+function worstOf(rows: readonly CsvRow[]): Expected[] {
   const having = (rtoCourse: string): CsvRow[] => where(rows, { rtoCourse });
   const longest = (course: string): number => Math.max(...numbersOf(having(course), "rtoSeconds"));
   const mark = rows.some((row) => row.missedObjectives) ? "✕ " : "";
@@ -221,7 +242,7 @@ function worstOf(rows: readonly CsvRow[]): Expected {
     ...(pending > 0 ? [joined([pending, " Pending"])] : []),
     ...(rows.some((row) => row.atRisk === "true") ? ["at risk"] : []),
   ];
-  return joined([mark, joined(lines, " / ")]);
+  return lines.map((line, index) => (index === 0 ? joined([mark, line]) : line));
 }
 
 function distinct(rows: readonly CsvRow[], column: string): string[] {

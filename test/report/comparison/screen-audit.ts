@@ -44,6 +44,10 @@ export class ScreenAudit {
     this.#rest = screen;
   }
 
+  get lineCount(): number {
+    return this.#screen.trimEnd().split("\n").length;
+  }
+
   /**
    * Checks each cell of the table whose rows start with one of `names`, in all of its blocks. `expectedOf` returns undefined
    * for a cell that it does not know, which then may have no digit. The lines of a cell are joined by ` / `. Call this
@@ -51,7 +55,7 @@ export class ScreenAudit {
    */
   table(
     names: readonly string[],
-    expectedOf: (name: string, title: string) => Expected | undefined,
+    expectedOf: (name: string, title: string, text: string) => Expected | undefined,
   ): ScreenTable {
     const found: ScreenTable = { titles: [], names: [], chosen: [] };
     let lines = this.#rest.split("\n");
@@ -60,7 +64,7 @@ export class ScreenAudit {
       for (const [marked = "", ...cells] of rows)
         for (const [column, text] of cells.entries()) {
           const [name, title = ""] = [marked.replace(CHOSEN, ""), titles[column]];
-          this.#compare(text, expectedOf(name, title), `${name}, ${title}`);
+          this.#compare(text, expectedOf(name, title, text), `${name}, ${title}`);
         }
       found.titles.push(...titles);
       found.names = rows.map(([name = ""]) => name.replace(CHOSEN, ""));

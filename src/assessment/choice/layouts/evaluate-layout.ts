@@ -179,6 +179,13 @@ function resultsUnder(
   };
 }
 
+/** Returns the results of a cell as `seatrial run` has them. The recovery table of an advisory layout marks no miss. */
+export function withMarkedMisses(results: ScenarioResults): ScenarioResults {
+  const { policies, trialFacts, runs, objectives: verdicts, placements } = results;
+  const sources = { ...trialFacts, separateFailures: [], runs, verdicts, placements };
+  return { ...results, recovery: policies.flatMap((policy) => recoveryTable(sources, policy) ?? []) };
+}
+
 /** The risks are narrowed here, because the table of an advisory layout has no verdicts by which to tell a risk from a miss. */
 function placementsUnder(
   findings: PlacementFindings,

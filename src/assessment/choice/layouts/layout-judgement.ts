@@ -72,6 +72,11 @@ export function isUndecidedIn(cell: LayoutCell): boolean {
   return isMissedIn(cell) && judgeCell(cell).result !== "missed";
 }
 
+/** Whether something that is required is shown to be missed. */
+export function isKnownToMiss(cell: LayoutCell): boolean {
+  return isMissedIn(cell) && !isUndecidedIn(cell);
+}
+
 function judgeCell(cell: LayoutCell): Judgement {
   return judge(outcomeIn(cell), requirementsIn(cell.result));
 }

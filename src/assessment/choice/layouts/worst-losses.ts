@@ -38,7 +38,7 @@ function withMergedLosses(layout: LayoutView, hasSelection: boolean): LayoutView
 }
 
 /** A miss weighs most. The severity, a risk and the RTO break ties, in that order. */
-function worseFirst(a: LayoutCell, b: LayoutCell): number {
+export function worseFirst(a: LayoutCell, b: LayoutCell): number {
   const isAtRisk = (cell: LayoutCell): boolean => outcomeOf(cell)?.atRisk === true;
   const rtoSeconds = (cell: LayoutCell): number => outcomeOf(cell)?.rto?.value ?? 0;
   return (
