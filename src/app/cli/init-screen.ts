@@ -27,7 +27,7 @@ export function initScreen(scenario: InitializedScenario, hasSites: boolean, ter
     ...(scenario.services === 0 ? [NO_SERVICE] : []),
     ...paths,
     ...(environment === undefined ? [] : wrapped(environmentText(environment), terminal.width, "  ")),
-    ...withDisplayNames(displayNames, () => assumptionLines(scenario)),
+    ...withDisplayNames(displayNames, () => assumptionLines(scenario, terminal.width)),
     ...(hasSites && damaged !== undefined
       ? [`${damaged} has objectives and placeholders of its own. It asks:`, `  ${DAMAGED_DATA.question}`]
       : []),
@@ -41,8 +41,8 @@ function environmentText({ name, others }: EnvironmentChoice): string {
   return `Environment: ${name}. To study another, use --environment: ${listText(others, OTHER_ENVIRONMENTS_MAX)}.`;
 }
 
-/** The scenario has all assumptions, and `run` repeats them. The screen of a repository has only those that decide a result. */
-function assumptionLines({ assumptions, isDesign }: InitializedScenario): string[] {
+/** `run` repeats all assumptions, so the screen of a repository has only those that decide a result. */
+function assumptionLines({ assumptions, isDesign }: InitializedScenario, width: number): string[] {
   const guesses = assumptions.filter(({ isPlaceholder }) => !isPlaceholder);
   const placeholders = assumptions
     .filter(({ isPlaceholder }) => isPlaceholder)
@@ -50,10 +50,14 @@ function assumptionLines({ assumptions, isDesign }: InitializedScenario): string
   const shown = isDesign
     ? guesses
     : guesses.filter(({ decidesResult }) => decidesResult).slice(0, ASSUMPTIONS_MAX);
+  const texts = shown.map(assumptionText);
   const hiddenCount = guesses.length - shown.length;
-  const hidden = `${counted(hiddenCount, shown.length > 0 ? "further value" : "value")}, which the scenario marks`;
+  const hidden = `${counted(hiddenCount, shown.length > 0 ? "further value" : "value")}; \`run --details\` lists them`;
   return [
-    ...titled("Assumed:", [...shown.map(assumptionText), ...(hiddenCount > 0 ? [hidden] : [])]),
+    ...titled("Assumed:", [
+      ...(isDesign ? texts : texts.flatMap((text) => wrapped(text, width - 2, "  "))),
+      ...(hiddenCount > 0 ? [hidden] : []),
+    ]),
     ...titled("Placeholders to replace:", placeholders.map(assumptionText)),
   ];
 }

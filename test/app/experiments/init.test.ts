@@ -245,6 +245,15 @@ describe("A repository", () => {
     }
   });
 
+  it("with many remote charts and nothing else names a few, and suggests a snapshot", async () => {
+    const apps = [..."abcdefgh"].map((name) =>
+      argoApplication(name, `{ repoURL: "https://charts.example", chart: ${name} }`),
+    );
+    const { result } = initIn({ "apps.yaml": apps.join("") }, ["."]);
+    await expect(result).rejects.toThrow(/and 3 more; .*seatrial snapshot/);
+    await expect(result).rejects.not.toThrow("argocd/h");
+  });
+
   it.each(["argocd/web", "other/cart"])("names an Application of another repository in %s", async (path) => {
     const sent = (name: string, url: string): string =>
       argoApplication(name, `{ repoURL: "https://git.example/${url}", path: ${name} }`).replace(

@@ -103,6 +103,8 @@ interface PathContent {
   readonly repository?: RenderedRepository;
 }
 
+const MISSING_PARTS_MAX = 5;
+
 type SourcesContent = Required<Pick<PathContent, "paths" | "entries" | "assumptions" | "unread">>;
 
 /** Returns the paths that remain to be read, and the rest as references. Throws {@link BadInput}. */
@@ -463,14 +465,24 @@ async function renderEntries(
     const omissions = omission === undefined ? [] : [omission];
     passWarning(warn, line, { file: "", path: "", message, severity: "warning", warning, omissions });
   }
-  if (errors.length > 0)
-    throw new BadInput([
-      ...errors.map(({ message }) => message),
-      ...(isEmpty ? ["expected at least one workload, found none without these parts"] : []),
-    ]);
+  if (isEmpty) throw noWorkloadError(errors, missing);
+  if (errors.length > 0) throw new BadInput([...errors.map(({ message }) => message)]);
   const ignores = [...addOns];
   const text = `the remote add-ons (${listText(ignores)}) take no capacity and serve no request`;
   return { documents, assumptions: ignores.length === 0 ? [] : [{ text, ignores }] };
+}
+
+/** A repository of Flux can have dozens of remote charts and nothing else. Its cluster has rendered them all. */
+function noWorkloadError(
+  errors: readonly RenderingProblem[],
+  missing: readonly RenderingProblem[],
+): BadInput {
+  const hidden = missing.slice(MISSING_PARTS_MAX);
+  const parts = hidden.length === 0 ? "these parts" : `these parts and ${hidden.length} more`;
+  return new BadInput([
+    ...errors.filter((error) => !hidden.includes(error)).map(({ message }) => message),
+    `expected at least one workload, found none without ${parts}; to study them as they run, use \`seatrial snapshot\``,
+  ]);
 }
 
 /** An invalid object may well be a workload, and its own error says more. */
