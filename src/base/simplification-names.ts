@@ -27,6 +27,7 @@ export const SIMPLIFICATION_NAMES = [
   "lostAddOn",
   "waitingInitContainer",
   "unlistedCall",
+  "uncalledStore",
   "hungConnections",
   "cachedAddress",
   "wrongPort",

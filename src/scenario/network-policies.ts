@@ -143,13 +143,25 @@ export function deniedFlows(
   return denied;
 }
 
+/** Whether the policies among the objects would block the call, if a plugin enforced them. */
+export function isCallForbidden(
+  from: WorkloadObject,
+  to: Service,
+  objects: readonly KubernetesObject[],
+): boolean {
+  const policies = objects.filter((object) => object.kind === "NetworkPolicy");
+  const service = `${to.metadata.namespace}/${to.metadata.name}`;
+  const flow = { from: subjectOf(from), service, isCall: true } as const;
+  return policies.length > 0 && blockedWorkloads(policies, [flow], objects).length > 0;
+}
+
 /**
  * Returns the workloads whose requests the policies would block, if a plugin enforced them. Users may come through an ingress
  * controller that the scenario leaves out, so their requests count only if the policies allow none at all.
  */
 function blockedWorkloads(
   policies: readonly NetworkPolicy[],
-  flows: readonly Flow[],
+  flows: readonly Omit<Flow, "at">[],
   objects: readonly KubernetesObject[],
 ): string[] {
   const services = objects.filter((object) => object.kind === "Service");
@@ -176,11 +188,11 @@ function blockedWorkloads(
 }
 
 /** Returns the first call of each workload whose policies would block the lookups, if the manifests had the cluster DNS. */
-function callersWithoutDns(
+function callersWithoutDns<Call extends Omit<Flow, "at">>(
   policies: readonly NetworkPolicy[],
-  flows: readonly Flow[],
+  flows: readonly Call[],
   objects: readonly KubernetesObject[],
-): (Flow & { readonly by: readonly string[] })[] {
+): (Call & { readonly by: readonly string[] })[] {
   const calls = flows.filter(({ hasUnknownDns }) => hasUnknownDns);
   return calls
     .filter((call) => calls.find(({ from }) => from === call.from) === call)
@@ -306,7 +318,7 @@ export function podOf(
 }
 
 /** Resolvers send their queries over UDP. Other requests are assumed not to be for a metrics port. */
-function usedPorts({ ports }: Flow, service: Service): readonly ServicePort[] {
+function usedPorts({ ports }: Pick<Flow, "ports">, service: Service): readonly ServicePort[] {
   if (ports !== undefined && ports !== "dns") return ports;
   const likely = service.ports.filter((port) =>
     ports === "dns" ? port.protocol === "UDP" : !isMetricsPort(port),

@@ -360,6 +360,16 @@ export const CASES: Record<Exclude<SimplificationName, "wrongPort">, Case> = {
     nearMiss: { db: db(3) },
     settled: { workload: { calls: [] } },
   },
+  uncalledStore: {
+    fires: {
+      db: db(1, { ...STARTS_IN_A, ...pod("postgres:17", {}) }),
+      workload: { calls: undefined },
+      ...lose("a"),
+    },
+    flatters: ["rto", WEB],
+    nearMiss: { db: db(1, { ...STARTS_IN_A, ...pod("redis:8", {}) }) },
+    settled: { workload: { calls: [] } },
+  },
   hungConnections: {
     fires: { db: app("db", 3, { service: { ports: [{ name: "grpc", port: 80 }] } }), ...lose("b") },
     flatters: ["rto", WEB],

@@ -9,6 +9,7 @@ import { generatedDocument } from "../../kube/read/yaml-document.ts";
 import { hasOwnObjects } from "../../scenario/compile/cluster-specs.ts";
 import { withExplicitLoad } from "../../scenario/compile/compile.ts";
 import { DEFAULT_POLICY } from "../../scenario/compile/policies.ts";
+import { hiddenSettingsToCopy } from "../../scenario/evidence/hidden-settings.ts";
 import { type InferredCall, inferCalls } from "../../scenario/evidence/infer-calls.ts";
 import { waitsIn } from "../../scenario/evidence/init-waits.ts";
 import { type InitWait, withNamedServices } from "../../scenario/evidence/named-services.ts";
@@ -143,6 +144,7 @@ function withoutCredentials({ parsed, from }: OpenedScenario): ScenarioFields {
     const objects = withNamedServices(reducedManifests(documents), [
       ...calls,
       ...ofOwner.flatMap(initWaitsIn),
+      ...ofOwner.flatMap(({ objects, configuration }) => hiddenSettingsToCopy(objects, configuration)),
     ]);
     return { ...owner, workload: { ...owner.workload, objects } };
   };

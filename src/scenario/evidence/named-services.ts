@@ -5,7 +5,8 @@
  * the caller therefore has an annotation with the name of each setting and the address of its Service. Results show both anyway.
  *
  * For example, the variable `DB_URL=postgres://app:s3cret@db/shop` becomes the line `DB_URL=db.default.svc`. The same calls
- * are inferred from these lines as from the settings. An init container that waits for a Service (init-waits.ts) has a line too.
+ * are inferred from these lines as from the settings. An init container that waits for a Service (init-waits.ts) has a line too,
+ * and so has a workload with settings that the input lacks (hidden-settings.ts).
  */
 import { mappingAt, textAt } from "../../base/units/plain-data.ts";
 import type { Service } from "../../kube/api/services.ts";
@@ -26,6 +27,16 @@ export interface InitWait {
   readonly container: string;
 }
 
+export interface HiddenSettings {
+  readonly from: WorkloadObject;
+  readonly isHidden: true;
+}
+
+/** What the annotation records about a workload. */
+export type CopiedEvidence = NamingSetting | InitWait | HiddenSettings;
+
+/** The whole line of a workload with hidden settings. */
+const HIDDEN = "hidden:";
 /** It starts the line of an init container that waits. */
 const WAIT = "wait:";
 /** It starts the line of a setting that only an init container has. */
@@ -34,7 +45,7 @@ const FOR_START = "init:";
 /** Returns the manifests, with the annotation on each that makes one of the calls. */
 export function withNamedServices(
   manifests: readonly Mapping[],
-  calls: readonly (NamingSetting | InitWait)[],
+  calls: readonly CopiedEvidence[],
 ): Mapping[] {
   const byCaller = Map.groupBy(calls, ({ from: { kind, metadata } }) =>
     [kind, metadata.namespace, metadata.name].join("/"),
@@ -52,7 +63,8 @@ export function withNamedServices(
   });
 }
 
-function lineOf(call: NamingSetting | InitWait): string {
+function lineOf(call: CopiedEvidence): string {
+  if ("isHidden" in call) return HIDDEN;
   const { name, namespace } = call.to.metadata;
   const key =
     "setting" in call
@@ -63,7 +75,13 @@ function lineOf(call: NamingSetting | InitWait): string {
 
 /** Returns the settings that the annotation of a workload stands for. */
 export function namedServicesOf(workload: WorkloadObject, configuration: PodConfiguration): Setting[] {
-  return annotatedLines(workload, configuration).filter(({ name }) => !name.startsWith(WAIT));
+  return annotatedLines(workload, configuration).filter(
+    ({ name }) => !name.startsWith(WAIT) && name !== HIDDEN,
+  );
+}
+
+export function isMarkedAsHidden(workload: WorkloadObject, configuration: PodConfiguration): boolean {
+  return annotatedLines(workload, configuration).some(({ name }) => name === HIDDEN);
 }
 
 /** Returns the init containers that the annotation names, each with the address for which it waits. */

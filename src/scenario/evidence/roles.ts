@@ -3,7 +3,7 @@
 import type { Service } from "../../kube/api/services.ts";
 import type { WorkloadObject } from "../../kube/api/workloads.ts";
 import { dataStoreKind, imageName } from "../applications/data-stores.ts";
-import { anySign, MONITORING_NAME } from "../applications/signs.ts";
+import { anySign, type DataStoreKind, MONITORING_NAME } from "../applications/signs.ts";
 import { keyOfAny } from "../applications/workloads.ts";
 import type { ServiceGraph } from "./service-graph.ts";
 
@@ -19,7 +19,8 @@ export const MONITOR_IMAGE = new RegExp(
 /** Kubernetes calls these itself, or they only act on its API. */
 const PLATFORM_NAME = /(?:^|-)(?:webhooks?|admission|operator|controller-manager)(?:-|$)/;
 
-const POOL_IMAGE = /bouncer|pgpool|pgcat|odyssey|proxysql|router/;
+const POOL_IMAGE = /bouncer|pgpool|pgcat|odyssey|proxysql|sql-router/;
+const CONSOLE_IMAGE = new RegExp(`(?:^|/)(?:adminer|${anySign(({ dashboards }) => dashboards)})(?:[:@]|$)`);
 
 /** The words for a store in the names of variables. */
 export const STORE_WORD = `db|database|datasource|${anySign(({ addresses }) => addresses?.variables)}`;
@@ -37,9 +38,22 @@ export function isConnectionPool(workload: WorkloadObject): boolean {
   return POOL_IMAGE.test(programOf(workload));
 }
 
-export function isDataStore({ template }: WorkloadObject): boolean {
-  const kind = dataStoreKind({ containers: template.spec.containers.slice(0, 1) });
-  return kind === "database" || kind === "cache";
+/** Whether it is a connection pool or a console. */
+export function isStoreCompanion(workload: WorkloadObject): boolean {
+  return isConnectionPool(workload) || runs(workload, CONSOLE_IMAGE);
+}
+
+export function isDataStore(workload: WorkloadObject): boolean {
+  return isDatabase(workload) || storeKindOf(workload) === "cache";
+}
+
+/** A broker and an object store count too. */
+export function isDatabase(workload: WorkloadObject): boolean {
+  return storeKindOf(workload) === "database";
+}
+
+function storeKindOf({ template }: WorkloadObject): DataStoreKind | undefined {
+  return dataStoreKind({ containers: template.spec.containers.slice(0, 1) });
 }
 
 export function isMonitoring(workload: WorkloadObject): boolean {

@@ -16,11 +16,14 @@ import {
 import type { YamlDocument } from "../../kube/read/yaml-document.ts";
 import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { policyIn } from "../compile/descheduler-policy.ts";
-import { type InitWait, withNamedServices } from "../evidence/named-services.ts";
+import { type CopiedEvidence, withNamedServices } from "../evidence/named-services.ts";
 import { isCopiedGaps } from "../inventory/copied-gaps.ts";
 
-export function reducedCopy(documents: readonly YamlDocument[], waits: readonly InitWait[] = []): string {
-  return reducedYaml(withNamedServices(reducedManifests(documents), waits));
+export function reducedCopy(
+  documents: readonly YamlDocument[],
+  evidence: readonly CopiedEvidence[] = [],
+): string {
+  return reducedYaml(withNamedServices(reducedManifests(documents), evidence));
 }
 
 /** An object that is not simulated keeps its kind and name, so that a run still warns about it. */

@@ -9,7 +9,7 @@ import {
 import type { TextFile } from "../../kube/read/texts.ts";
 import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { withNamedServices } from "../evidence/named-services.ts";
-import { waitsToCopy } from "./copied-waits.ts";
+import { evidenceToCopy } from "./copied-evidence.ts";
 
 /** The folder, next to the scenario, that holds a snapshot's objects. */
 export const MANIFESTS_FOLDER = "manifests";
@@ -17,11 +17,11 @@ export const MANIFESTS_FOLDER = "manifests";
 /** Returns the files that hold the snapshot's objects. `owned` keeps the pods that controllers own. */
 export function snapshotFiles(snapshot: Snapshot, owned = true): TextFile[] {
   const { leftOut = [] } = snapshot;
-  const waits = waitsToCopy(snapshot);
+  const evidence = evidenceToCopy(snapshot);
   return manifestFiles([
     ...reducedSnapshot(snapshot, KNOWN_PRODUCTS, { owned }).map(({ name, manifests }) => ({
       name,
-      manifests: withNamedServices(manifests, waits),
+      manifests: withNamedServices(manifests, evidence),
     })),
     ...(leftOut.length === 0 ? [] : [{ name: "not-simulated", manifests: leftOut }]),
   ]);

@@ -21,8 +21,8 @@ import type { ManifestsEntry } from "../rendered-sources.ts";
 import type { WrittenSource } from "../schema/check-sources.ts";
 import { gapText, type OmittedSource, omittedSourcesOf } from "../sources/omitted-sources.ts";
 import { isClusterFile } from "./cluster-files.ts";
+import { evidenceToCopy } from "./copied-evidence.ts";
 import type { ReducedInput } from "./copied-gaps.ts";
-import { waitsToCopy } from "./copied-waits.ts";
 import { EXAMPLE } from "./example.ts";
 import { type ClusterInput, isSnapshot } from "./facts.ts";
 import { type FoundManifests, findManifests, shortestPaths } from "./manifests.ts";
@@ -216,7 +216,8 @@ function readManifests(
   const piped = documents.filter(({ file }) => file === "-");
   const others = [...new Set([...rendered, ...documents.filter(({ file }) => file !== "-")])];
   const listed = new Set(documents.map(({ file }) => file));
-  const files = piped.length > 0 ? [{ path: PIPED_COPY, text: reducedCopy(piped, waitsToCopy(found)) }] : [];
+  const files =
+    piped.length > 0 ? [{ path: PIPED_COPY, text: reducedCopy(piped, evidenceToCopy(found)) }] : [];
   const existingPaths = shortestPaths(
     found.files.filter((file) => file !== "-" && listed.has(file)),
     [...searchPaths, ...(referenced?.inputs ?? [])],

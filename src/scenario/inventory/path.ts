@@ -23,6 +23,7 @@ import type { CompiledInput } from "../evidence/compiled-input.ts";
 import { hostReferencesIn } from "../evidence/host-references.ts";
 import { inferCalls } from "../evidence/infer-calls.ts";
 import { waitsIn } from "../evidence/init-waits.ts";
+import { suspectedStoreCalls } from "../evidence/uncalled-stores.ts";
 import type { Objective } from "../objectives.ts";
 import { membersIn } from "./leaves.ts";
 import { CLUSTER, namespaceSubject } from "./unread-part.ts";
@@ -99,7 +100,7 @@ function callNeeds(input: CompiledInput): Need[] {
       ]),
     ),
     ...(model.discovery?.calls ?? []).map((call): Need => [call.from, serviceSubject(call)]),
-    ...[...calls, ...cyclic, ...waitsIn(graph, configuration)].map(
+    ...[...calls, ...cyclic, ...waitsIn(graph, configuration), ...suspectedStoreCalls(input)].map(
       ({ from, to }): Need => [subjectOf(from), subjectOf(to)],
     ),
     ...(spec.workload?.calls === undefined ? hiddenStoreNeeds(input) : []),

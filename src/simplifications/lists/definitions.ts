@@ -38,6 +38,7 @@ import { SIMPLIFICATION as standbyCentre } from "../standby-centre.ts";
 import { SIMPLIFICATION as storeSetting } from "../store-setting.ts";
 import { SIMPLIFICATION as strayEndpoints } from "../stray-endpoints.ts";
 import { SIMPLIFICATION as survivingVolume } from "../surviving-volume.ts";
+import { SIMPLIFICATION as uncalledStore } from "../uncalled-store.ts";
 import { SIMPLIFICATION as undetectedStore } from "../undetected-store.ts";
 import { SIMPLIFICATION as undocumentedStep } from "../undocumented-step.ts";
 import { SIMPLIFICATION as unfencedCluster } from "../unfenced-cluster.ts";
@@ -92,6 +93,7 @@ export const SIMPLIFICATIONS = {
   storeSetting,
   strayEndpoints,
   survivingVolume,
+  uncalledStore,
   undetectedStore,
   undocumentedStep,
   unfencedCluster,

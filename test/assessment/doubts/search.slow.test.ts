@@ -50,6 +50,11 @@ const DOUBTFUL: Partial<Record<SimplificationName, { setup: Setup; tight: Setup;
     tight: rto("3m"),
     loose: rto("7m"),
   },
+  uncalledStore: {
+    setup: { ...CASES.uncalledStore.fires, ...briefly("a") },
+    tight: rto("3m"),
+    loose: rto("7m"),
+  },
   hungConnections: {
     setup: {
       ...CASES.hungConnections.fires,

@@ -5,7 +5,7 @@ import { Problems } from "../../../src/kube/read/problems.ts";
 import { generatedDocument } from "../../../src/kube/read/yaml-document.ts";
 import { KNOWN_PRODUCTS } from "../../../src/products/known-products.ts";
 import { withNamedServices } from "../../../src/scenario/evidence/named-services.ts";
-import { waitsToCopy } from "../../../src/scenario/init/copied-waits.ts";
+import { evidenceToCopy } from "../../../src/scenario/init/copied-evidence.ts";
 import { reducedManifests } from "../../../src/scenario/init/piped.ts";
 import { app, company } from "../../outages/company.ts";
 import { dependenciesIn } from "../../simplifications/evidence.ts";
@@ -359,7 +359,7 @@ describe("an init container", () => {
     const documents = objects.map((data) => generatedDocument("app.yaml", data));
     const configuration = new PodConfiguration(KNOWN_PRODUCTS);
     const read = readManifests(documents, new Problems(), { products: KNOWN_PRODUCTS, configuration });
-    const waits = waitsToCopy({ objects: read, configuration });
+    const waits = evidenceToCopy({ objects: read, configuration });
     const copy = withNamedServices(reducedManifests(documents), waits);
     expect(found(copy, {}, { calls: [] })).toHaveLength(1);
     expect(found(copy, {}, { calls: [] })).toEqual(found(objects, {}, { calls: [] }));

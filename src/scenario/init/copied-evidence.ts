@@ -1,15 +1,19 @@
-/** Finds the waits of init containers that a reduced copy has to name, because it lacks their commands. */
+/** Finds the waits of init containers and the hidden settings that a reduced copy has to name, because it lacks their fields. */
 import type { Snapshot } from "../../kube/read/snapshot.ts";
 import { isWorkload } from "../../kube/rules/workload-kinds.ts";
+import { hiddenSettingsToCopy } from "../evidence/hidden-settings.ts";
 import { waitsIn } from "../evidence/init-waits.ts";
-import type { InitWait } from "../evidence/named-services.ts";
+import type { CopiedEvidence, InitWait } from "../evidence/named-services.ts";
 import { serviceGraph } from "../evidence/service-graph.ts";
 import { applicationsIn } from "./facts.ts";
 
-export function waitsToCopy({
-  objects,
-  configuration,
-}: Pick<Snapshot, "objects" | "configuration">): InitWait[] {
+type Original = Pick<Snapshot, "objects" | "configuration">;
+
+export function evidenceToCopy(original: Original): CopiedEvidence[] {
+  return [...waitsToCopy(original), ...hiddenSettingsToCopy(original.objects, original.configuration)];
+}
+
+function waitsToCopy({ objects, configuration }: Original): InitWait[] {
   const hasInitContainers = objects.some(
     (one) => isWorkload(one) && one.template.spec.initContainers.length > 0,
   );

@@ -1,0 +1,211 @@
+/**
+ * Finds the databases that the requests of users may need, although no known call leads to them.
+ *
+ * An address can be built into an image, or be in a Secret that the input lacks. A database is there for some client, though.
+ * An entry Service that does not reach it is suspected of being that client:
+ *
+ * | The database is in | No entry Service reaches it | Another entry Service does |
+ * |---|---|---|
+ * | its namespace | always | if it has hidden settings and reaches no database |
+ * | a namespace of shared stores | if it has hidden settings or reaches no database | as above |
+ * | the namespace of another application | never | never |
+ *
+ * For example, `shop/web` imports a sealed Secret and names no Service, and `postgres/main` is alone in its namespace. The
+ * suspected call is from `web` to `postgres/main-rw`.
+ */
+
+import { present } from "../../base/assert.ts";
+import type { Service } from "../../kube/api/services.ts";
+import type { WorkloadObject } from "../../kube/api/workloads.ts";
+import { subjectOf } from "../../kube/rules/workload-kinds.ts";
+import { isDataStoreName } from "../applications/data-stores.ts";
+import { serviceRolesOf } from "../importance/service-roles.ts";
+import { isCallForbidden } from "../network-policies.ts";
+import type { ScenarioSpec } from "../schema/scenario.ts";
+import { addressesIn } from "./addresses.ts";
+import { shortestChains } from "./call-chains.ts";
+import type { CompiledInput } from "./compiled-input.ts";
+import { hasHiddenSettings } from "./hidden-settings.ts";
+import { inferCalls } from "./infer-calls.ts";
+import {
+  isApplication,
+  isDatabase,
+  isDataStore,
+  isMonitoring,
+  isStoreCompanion,
+  MONITOR_IMAGE,
+  mainServicesOf,
+  programOf,
+  runs,
+} from "./roles.ts";
+import { nameOf, type ServiceGraph } from "./service-graph.ts";
+
+export interface SuspectedCall extends Call {
+  /** The Service of the database. `to` is another if only that one may connect to the database. */
+  readonly store: Service;
+}
+
+interface Call {
+  readonly from: WorkloadObject;
+  readonly to: Service;
+}
+
+/** A workload behind an entry Service. */
+interface FrontEnd {
+  readonly workload: WorkloadObject;
+  /** The workloads that its requests can reach, starting with itself. */
+  readonly reached: readonly WorkloadObject[];
+  /** Those of them with hidden settings. */
+  readonly hiding: readonly WorkloadObject[];
+}
+
+const SHARED_NAMESPACE =
+  /^(?:platform|infra(?:structure)?|shared|common|data|storage|middleware|db|databases?)s?$/;
+const MONITORING_NAMESPACE = /(?:^|-)(?:monitoring|observability|logging|tracing|metrics)(?:-|$)/;
+
+/** Both the doubt and the inventory ask for them. */
+const FOUND = new WeakMap<CompiledInput, readonly SuspectedCall[]>();
+
+export function suspectedStoreCalls(input: CompiledInput): readonly SuspectedCall[] {
+  return FOUND.getOrInsertComputed(input, findSuspectedCalls);
+}
+
+function findSuspectedCalls(input: CompiledInput): SuspectedCall[] {
+  if (input.model.traffic.length === 0 || statesAllCalls(input.spec)) return [];
+  const { graph, configuration } = input;
+  const databases = applicationDatabases(graph);
+  if (databases.length === 0) return [];
+  const roles = serviceRolesOf(input);
+  const calls = knownCalls(input);
+  const reachedFrom = (workloads: readonly WorkloadObject[]): WorkloadObject[] => [
+    ...shortestChains(calls, workloads, graph.backends).distances.keys(),
+  ];
+  const entries = [...graph.backends].filter(([service]) => roles.entry.includes(subjectOf(service)));
+  const frontEnds = [...new Set(entries.flatMap(([, workloads]) => workloads))]
+    .filter(isClient)
+    .map((workload): FrontEnd => {
+      const reached = reachedFrom([workload]);
+      const hiding = reached.filter((callee) => isClient(callee) && hasHiddenSettings(callee, configuration));
+      return { workload, reached, hiding };
+    });
+  const auxiliary = roles.internal.flatMap(({ of, isAuxiliary }) => (isAuxiliary ? of : []));
+  const suspected = databases
+    .filter((store) => !auxiliary.includes(subjectOf(store)))
+    .flatMap((store) =>
+      suspectsOf(store, frontEnds, graph).flatMap((frontEnd) => {
+        const call = allowedCall(frontEnd, store, input, reachedFrom);
+        return call ? { ...call, store } : [];
+      }),
+    );
+  const distinct = Map.groupBy(suspected, ({ from, to }) => `${subjectOf(from)} ${nameOf(to)}`);
+  return Array.from(distinct.values(), ([call]) => present(call, "a group has a call"));
+}
+
+/** The list that `init` has inferred is marked as an assumption, until the user has checked it and deleted the mark. */
+function statesAllCalls({ workload, assumptions = [] }: ScenarioSpec): boolean {
+  if (assumptions.some(({ accepts }) => accepts === "unlistedCall")) return true;
+  return workload?.calls !== undefined && !assumptions.some(({ field }) => field === "workload.calls");
+}
+
+/** An inferred call that is not listed is a doubt of its own, or the user has deleted it. */
+function knownCalls({ graph, model }: CompiledInput): Call[] {
+  const workloads = new Map(graph.running.map((workload) => [subjectOf(workload), workload]));
+  const services = new Map(Array.from(graph.backends.keys(), (service) => [nameOf(service), service]));
+  const listed = (model.discovery?.calls ?? []).flatMap((call) => {
+    const [from, to] = [workloads.get(call.from), services.get(`${call.namespace}/${call.service}`)];
+    return from && to ? { from, to } : [];
+  });
+  const { calls, leftOut } = inferCalls(graph);
+  return [...listed, ...calls, ...leftOut];
+}
+
+/** Returns the main Service of each database, apart from those of the cluster, of monitoring and of other stores. */
+function applicationDatabases(graph: ServiceGraph): Service[] {
+  const servers = [...graph.settings.keys()].filter(
+    (workload) =>
+      isDatabase(workload) &&
+      isApplication(workload) &&
+      !MONITORING_NAMESPACE.test(workload.metadata.namespace),
+  );
+  if (servers.length === 0) return [];
+  const ofOthers = new Set(
+    [...graph.settings].flatMap(([owner, settings]) =>
+      (keepsOwnData(owner) ? settings : [])
+        // A dashboard also queries the databases of the applications.
+        .filter(({ name }) => !/datasource/i.test(name))
+        .flatMap((setting) => addressesIn(setting, owner.metadata.namespace, graph.lookUpFrom(owner)))
+        .flatMap(({ service }) => graph.backends.get(service) ?? [])
+        .filter((server) => programOf(server) !== programOf(owner))
+        .map(graph.applicationOf),
+    ),
+  );
+  const byApplication = Map.groupBy(servers, graph.applicationOf);
+  return [...byApplication].flatMap(([application, members]) =>
+    ofOthers.has(application) ? [] : mainServicesOf(members, graph),
+  );
+}
+
+/** Whether a store that it names is its own, as a broker's coordinator or a tracer's index is. A scraper names any store. */
+function keepsOwnData(workload: WorkloadObject): boolean {
+  const isScraper = runs(workload, MONITOR_IMAGE) && !runs(workload, /grafana|fluent/);
+  return isDataStore(workload) || (isMonitoring(workload) && !isScraper);
+}
+
+function suspectsOf(store: Service, frontEnds: readonly FrontEnd[], graph: ServiceGraph): FrontEnd[] {
+  const { namespace } = store.metadata;
+  const others = frontEnds.filter(({ reached }) => !includesStore(reached, store, graph));
+  const isUnclaimed = others.length === frontEnds.length;
+  const isShared = isSharedNamespace(namespace, graph);
+  return others.filter(({ workload, reached, hiding }) => {
+    const isNeighbour = workload.metadata.namespace === namespace;
+    const [lacksDatabase, isHiding] = [!reached.some(isDatabase), hiding.length > 0];
+    if (isUnclaimed) return isNeighbour || (isShared && (isHiding || lacksDatabase));
+    return (isNeighbour || isShared) && isHiding && lacksDatabase;
+  });
+}
+
+function includesStore(workloads: readonly WorkloadObject[], store: Service, graph: ServiceGraph): boolean {
+  const applications = graph.applicationsBehind(store);
+  return workloads.some((workload) => applications.includes(graph.applicationOf(workload)));
+}
+
+function isSharedNamespace(namespace: string, { running }: ServiceGraph): boolean {
+  if (SHARED_NAMESPACE.test(namespace) || isDataStoreName(namespace)) return true;
+  return !running.some((workload) => workload.metadata.namespace === namespace && isClient(workload));
+}
+
+function isClient(workload: WorkloadObject): boolean {
+  return isApplication(workload) && !isDataStore(workload) && !isStoreCompanion(workload);
+}
+
+/**
+ * Returns the likeliest call by which the front end reaches the store, among those that the NetworkPolicies allow. The last
+ * choice is a call to a known client of the store, as from a web server to an API whose address is in its image.
+ */
+function allowedCall(
+  { reached, hiding }: FrontEnd,
+  store: Service,
+  { graph, objects }: CompiledInput,
+  reachedFrom: (workloads: readonly WorkloadObject[]) => WorkloadObject[],
+): Call | undefined {
+  const callers = [...new Set([...hiding, ...reached.filter(isClient)])];
+  const allowedTo = (to: Service): Call | undefined => {
+    const isAllowed = (caller: WorkloadObject): boolean => !isCallForbidden(caller, to, objects);
+    const others = graph.running.filter(
+      (other) => isClient(other) && !graph.backends.get(to)?.includes(other),
+    );
+    // Policies that admit nobody are written for other labels, such as those of the real release name.
+    const from = callers.find(isAllowed) ?? (others.some(isAllowed) ? undefined : callers[0]);
+    return from && { from, to };
+  };
+  const isKnownClient = ([service, workloads]: [Service, readonly WorkloadObject[]]): boolean =>
+    graph.clientsOf(service) === "inCluster" && includesStore(reachedFrom(workloads), store, graph);
+  return (
+    allowedTo(store) ??
+    graph.backends
+      .entries()
+      .filter(isKnownClient)
+      .map(([service]) => allowedTo(service))
+      .find((call) => call !== undefined)
+  );
+}
