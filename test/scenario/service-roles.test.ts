@@ -100,6 +100,11 @@ describe("the Services that users call", () => {
       ["web"],
     ],
     ["include no dashboard", [...app("web", BALANCED), ...app("grafana"), ingress("grafana")], ["web"]],
+    [
+      "include a proxy whose routes the input lacks",
+      [...app("web", BALANCED), ...CONTROLLER],
+      ["ingress-nginx-controller", "web"],
+    ],
     ["include no ingress controller", [...app("web"), ingress("web"), ...CONTROLLER], ["web"]],
     [
       "include none that needs a login to the cluster",

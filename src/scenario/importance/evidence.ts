@@ -148,8 +148,13 @@ export class Evidence {
     return (
       this.#clientsOf(service) === "outside" ||
       (Array.isArray(addresses) && addresses.length > 0) ||
-      this.#usesOf(service).some(({ kind }) => kind === "route")
+      this.hasRoute(service)
     );
+  }
+
+  /** An Ingress is not among these routes. */
+  hasRoute(service: string): boolean {
+    return this.#usesOf(service).some(({ kind }) => kind === "route");
   }
 
   isDashboard(name: string): boolean {

@@ -13,6 +13,7 @@ import { withNamespace } from "../../base/metrics/subject.ts";
 import type { InternalService, ServiceRoles } from "../../base/service-roles.ts";
 import { sortTexts, sumOf } from "../../base/units/lists.ts";
 import type { Model } from "../../cluster/model/model.ts";
+import type { RouteRule } from "../../kube/api/routes.ts";
 import { exposingRoutes } from "../../kube/rules/exposure.ts";
 import { keepsRunning, ownersOf, PodIndex } from "../../kube/rules/pod-index.ts";
 import { subjectOf, workloadSize } from "../../kube/rules/workload-kinds.ts";
@@ -31,6 +32,8 @@ interface ServiceFacts {
   /** It is undefined if neither the user nor the evidence says. */
   readonly level: "critical" | "background" | "auxiliary" | undefined;
   readonly isExposed: boolean;
+  /** Whether an Ingress or another route leads to it. */
+  readonly isRouted: boolean;
   /** Whether only those who can log in to the cluster can use it. */
   readonly needsClusterLogin: boolean;
   readonly podCount: number;
@@ -83,17 +86,18 @@ function entryServicesIn(all: readonly ServiceFacts[]): ServiceFacts[] {
     // A reduced copy of the manifests lacks the routes that are not simulated, but `init` has seen them.
     stateless.filter(({ hasObjective, isListed }) => hasObjective && !isListed),
     stateless.filter(({ isListed, passesEntryPoint }) => isListed && passesEntryPoint),
-    relevant.filter(
-      ({ isProxy, isExposed, isStore, isCalled, level }) =>
-        (isExposed || (!isProxy && !isStore && !isCalled)) && level !== "background",
-    ),
+    stateless.filter(({ isCalled, level }) => !isCalled && level !== "background"),
     stateless,
     // The input installs nothing but a store or a tool.
     relevant,
     all,
   ];
   const chosen = choices.find((services) => services.length > 0) ?? [];
-  return all.filter((service) => chosen.includes(service) || service.level === "critical");
+  // Without routes, nothing shows where the requests that a proxy receives go, so it is measured itself.
+  const hasRoutes = applications.some(({ isRouted }) => isRouted);
+  const proxies = hasRoutes ? [] : relevant.filter(({ isProxy, isExposed }) => isProxy && isExposed);
+  const counted = new Set([...chosen, ...proxies]);
+  return all.filter((service) => counted.has(service) || service.level === "critical");
 }
 
 /** A store comes last. Of the others, a whole host precedes a path below one. Needing a store, and then more pods, break a tie. */
@@ -122,7 +126,7 @@ function servicesAtRootPath({ objects, manifests }: CompiledInput): Set<string> 
   const ofRules = exposingRoutes(objects)
     .flatMap(({ rules }) => rules)
     .filter(({ path }) => ROOT_PATH.test(path))
-    .flatMap(({ backends }) => backends.map(({ service }) => `service/${service}`));
+    .flatMap(backendsOf);
   const ofOpenShift = manifests
     .filter(({ kind, field }) => kind === "Route" && ROOT_PATH.test(textIn(field, "spec", "path")))
     .map(({ field }) => {
@@ -130,6 +134,10 @@ function servicesAtRootPath({ objects, manifests }: CompiledInput): Set<string> 
       return `service/${namespace}/${textIn(field, "spec", "to", "name")}`;
     });
   return new Set([...ofRules, ...ofOpenShift]);
+}
+
+function backendsOf({ backends }: RouteRule): string[] {
+  return backends.map(({ service }) => `service/${service}`);
 }
 
 /** A Cloudflare Tunnel connects outward, and forwards requests to the Services that its configuration names. */
@@ -150,6 +158,7 @@ function servicesIn(input: CompiledInput): ServiceFacts[] {
   const named = new Set(spec.objectives?.map(({ of }) => of));
   const stores = storeWorkloadsIn(input);
   const proxies = new Set(routingProxies(objects).map(subjectOf));
+  const routed = new Set(exposingRoutes(objects).flatMap(({ rules }) => rules.flatMap(backendsOf)));
   const tunnels = workloadsRunning(TUNNEL_IMAGE, input);
   const withLogin = workloadsRunning(CLUSTER_LOGIN_IMAGE, input);
   // A DaemonSet and a pod without a controller have no size.
@@ -176,6 +185,7 @@ function servicesIn(input: CompiledInput): ServiceFacts[] {
       workloads,
       level: (stated ?? evidence.ofService(of))?.level,
       isExposed,
+      isRouted: evidence.hasRoute(of) || routed.has(of),
       needsClusterLogin: workloads.some((workload) => withLogin.has(workload)),
       podCount: sumOf(workloads, (workload) => podCounts.get(workload) ?? 1),
       isListed,
