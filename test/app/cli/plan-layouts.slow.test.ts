@@ -171,8 +171,9 @@ describe("a plan of layouts without an answer", () => {
       spec: { applications: undefined, data: undefined },
     };
     const { stdout } = await plan(company, "none", "--survive", "anyCentre");
-    const caveats = oneLine(stdout)
-      .split(/(?<=\.) /)
+    const caveats = stdout
+      .split("\n\n")
+      .flatMap((paragraph) => oneLine(paragraph).split(/(?<=\.) /))
       .filter(
         (sentence) => /--survive|shop\/pg.*applications/.test(sentence) && !sentence.startsWith("Assumed"),
       );
