@@ -114,7 +114,7 @@ describe("a disaster that a runbook ends", () => {
     );
     expect(prose(screen)).toMatch(/way back .* 1[0-3]m.* at 30m/);
     expect(prose(screen)).toMatch(
-      /less than 33 % busy .*RTO of web ≤ 20m 16m 0\ds at risk .*The remaining nodes have only 4 of the 12 cores that web requests \(33 %\)/,
+      /less than 33 % busy .*web RTO 20m 16m 0\ds \? .*The remaining nodes have only 4 of the 12 cores that web requests \(33 %\)/,
     );
     const details = prose((await run(scenario(), "--details")).screen);
     expect(details).toMatch(/way back .* at 30m:.* to switch pg over to a \(planned pause of writes\)/);

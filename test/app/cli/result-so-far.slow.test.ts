@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { parse } from "csv-parse/sync";
 import { afterAll, describe, expect, it } from "vitest";
 import { main } from "../../../src/app/cli/program.ts";
+import { UNSEARCHED_NOTE } from "../../../src/report/data/service-states.ts";
 import { limitSamples } from "../../assessment/challenge/few-samples.ts";
 import { HOST, rto, specOf, spread, textOf, ZONE } from "../../assessment/challenge/support.ts";
 import { app } from "../../outages/company.ts";
@@ -118,7 +119,9 @@ describe("a FAIL on another placement", () => {
       "before finishing other placements;",
     );
     expect(workspace.read("interrupted/recovery.csv")).toContain(",missed,");
-    expect(workspace.read("interrupted/report.html")).toContain('"isUnsearched":true');
+    // The page's script has the note too, so only the report's data counts.
+    const [, data] = /id="report">(.*?)<\/script>/s.exec(workspace.read("interrupted/report.html")) ?? [];
+    expect(data).toContain(UNSEARCHED_NOTE);
   });
 
   it("is followed by the histories with --fail-on-risk", async () => {
