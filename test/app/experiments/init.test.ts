@@ -120,6 +120,14 @@ describe("A repository", () => {
     },
   );
 
+  it("with the charts of a helmfile names that file when it asks for an environment", async () => {
+    const other = Object.entries(CHART).map(([path, text]) => [`other-${path}`, text]);
+    const { result } = initIn({ ...CHART, ...Object.fromEntries(other), "helmfile.yaml": "" }, ["."]);
+    await expect(result).rejects.toThrow(
+      /helmfile\.yaml may deploy these charts together.*helmfile template/,
+    );
+  });
+
   it("of plain manifests gives the folder of production", async () => {
     const files = {
       "k8s/dev/web.yaml": WEB,

@@ -1,6 +1,7 @@
 /** Chooses the environment of a repository that `seatrial init` studies. */
 import { posix } from "node:path";
 import { PRODUCTION } from "../../../base/check/production-name.ts";
+import type { Omission } from "../../../base/problem.ts";
 import { listText } from "../../../base/words.ts";
 import { BadInput } from "../../../experiments/input/bad-input.ts";
 import { blockedInto, hasWorkloads } from "../../../repository/deployed.ts";
@@ -10,6 +11,7 @@ import type { RenderedRepository } from "../../../repository/repository.ts";
 import type { Environment, Release } from "../../../repository/types.ts";
 import type { Guess } from "../../../scenario/init/part.ts";
 import { isLoadTest, isOtherStage } from "../../../scenario/sources/stages.ts";
+import { isInside } from "../../../scenario/sources/walk.ts";
 
 /** The field of the scenario that the assumptions about its sources point to. */
 export const SOURCES_FIELD = "workload.manifests";
@@ -32,11 +34,29 @@ export function productionAmong<Rated extends Environment>(
   );
 }
 
-/** The error for a path that has several production environments. */
-export function severalEnvironments(input: string, production: readonly Environment[]): BadInput {
+/**
+ * The error for a path that has several production environments. Loose charts look like that if a tool that is not rendered
+ * deploys them, such as Helmfile. Choosing one would then be wrong, so the error also names such a source among the `unread`.
+ */
+export function severalEnvironments(
+  input: string,
+  production: readonly Environment[],
+  unread: readonly Omission[] = [],
+): BadInput {
   const names = production.map(({ name }) => name);
+  const charts = production
+    .flatMap(({ releases }) => releases)
+    .flatMap(({ source, deployer }) => (source.kind === "chart" && !deployer ? sourceFolder(source) : []));
+  const isAboveCharts = (path: string): boolean =>
+    new Set(charts.filter((chart) => isInside(chart, posix.dirname(path)))).size > 1;
+  const tool = unread.find(
+    ({ subject, affectsVerdict, remedy }) => affectsVerdict && remedy && isAboveCharts(subject),
+  );
   return new BadInput([
     `${input}: expected one production environment, found ${listText(names, names.length)}; choose one with --environment`,
+    ...(tool === undefined
+      ? []
+      : [`${tool.subject} may deploy these charts together, but ${tool.message}; ${tool.remedy}`]),
   ]);
 }
 

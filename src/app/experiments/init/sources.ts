@@ -264,7 +264,7 @@ async function contentOf(
     if (chosen === undefined || (isUndecided && deployed.replaced.length === 0)) {
       if (environment !== undefined)
         throw unknownValue("--environment", `one of ${names.join(", ")}`, environment, names);
-      const error = severalEnvironments(input, production);
+      const error = severalEnvironments(input, production, opened.unread);
       if (isManifestsBesideCharts(production)) return asWritten(error);
       throw error;
     }
