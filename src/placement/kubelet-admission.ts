@@ -9,10 +9,10 @@
 import { podLevelReason } from "../base/metrics/pending-reasons.ts";
 import type { Node } from "../kube/api/nodes.ts";
 import type { Pod } from "../kube/api/pods.ts";
+import { isAssumedProvisioner } from "../kube/api/provisioners.ts";
 import { qosClassOf } from "../kube/api/qos.ts";
 import { isTolerated } from "../kube/api/tolerations.ts";
 import { CRITICAL_PRIORITY, LABEL_OS, NODE_PRESSURE_TAINTS } from "../kube/api/well-known.ts";
-import { isAssumedProvisioner } from "../kube/read/storage.ts";
 import { DEFAULT_NODE_RESOURCES_FIT_ARGS } from "../policies/args.ts";
 import type { SchedulerCache } from "../policies/framework/cache.ts";
 import {

@@ -49,11 +49,18 @@ const NOT_ATTACHED: readonly string[] = [
 /** NFS provisioners have many different names, which all contain "nfs". */
 const NFS = /\bnfs\b/i;
 
+/** The provisioner of a placeholder for an unknown class. It creates a disk in one zone. */
+export const ASSUMED_PROVISIONER = "example.com/disk";
+
 /**
  * The provisioner of a placeholder for an unknown class that has ReadWriteMany claims. A disk cannot serve those, so they get a
  * file share. The other claims of the class get a disk in one zone.
  */
 export const DISK_OR_SHARE_PROVISIONER = "example.com/disk-or-share";
+
+export function isAssumedProvisioner(provisioner: string): boolean {
+  return provisioner === ASSUMED_PROVISIONER || provisioner === DISK_OR_SHARE_PROVISIONER;
+}
 
 type Access = Pick<ClaimSpec, "accessModes" | "volumeMode">;
 
@@ -90,6 +97,25 @@ export function isCloudDisk(provisioner: string): boolean {
 /** Whether a new volume of the class is known to be created in particular zones. */
 export function isZonal({ provisioner, replication }: StorageClass): boolean {
   return replication === undefined ? isCloudDisk(provisioner) : replication === "twoZones";
+}
+
+/** Whether neither the provisioner nor the class tells where its volumes can be attached. */
+export function hasUnknownTopology(storageClass: StorageClass): boolean {
+  const { provisioner, replication, allowedTopologies, isOnNodeOfPod } = storageClass;
+  return (
+    provisioner !== "kubernetes.io/no-provisioner" &&
+    replication === undefined &&
+    allowedTopologies.length === 0 &&
+    !isNodeLocal(provisioner) &&
+    !isOnNodeOfPod &&
+    !isZonal(storageClass)
+  );
+}
+
+/** A driver that serves a ReadWriteMany claim creates no disk, so its volume is not taken to be in the zone of the first pod. */
+export function isShareOfUnknownDriver(storageClass: StorageClass, access: Access): boolean {
+  const isKnown = storageClass.isNetworkStorage === true || isAssumedProvisioner(storageClass.provisioner);
+  return isSharedFileSystem(access) && !isKnown && hasUnknownTopology(storageClass);
 }
 
 /** Whether a label is the well-known zone label or a driver's own, such as `topology.gke.io/zone`. */

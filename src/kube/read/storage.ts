@@ -5,7 +5,7 @@
 
 import { formatQuantity } from "../../base/units/quantity.ts";
 import type { KubernetesObject } from "../api/objects.ts";
-import { DISK_OR_SHARE_PROVISIONER, isSharedFileSystem } from "../api/provisioners.ts";
+import { ASSUMED_PROVISIONER, DISK_OR_SHARE_PROVISIONER, isSharedFileSystem } from "../api/provisioners.ts";
 import type { ClaimSpec, PersistentVolumeClaim } from "../api/storage.ts";
 import type { ProviderName } from "../providers/table.ts";
 import { isWorkload, podSpecOf, workloadSize } from "../rules/workload-kinds.ts";
@@ -83,11 +83,6 @@ export function missingStorage(objects: readonly KubernetesObject[]): MissingSto
 const DEFAULT_CLASS = "standard";
 /** The class of the generated claims that must not get a file share from the default one. */
 const DISK_CLASS = "placeholder-disk";
-export const ASSUMED_PROVISIONER = "example.com/disk";
-
-export function isAssumedProvisioner(provisioner: string): boolean {
-  return provisioner === ASSUMED_PROVISIONER || provisioner === DISK_OR_SHARE_PROVISIONER;
-}
 
 /**
  * Since 1.29, the built-in classes of an AKS cluster with several zones create zone-redundant disks

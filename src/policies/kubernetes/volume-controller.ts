@@ -9,7 +9,13 @@ import { assert } from "../../base/assert.ts";
 import type { NodeSelectorTerm } from "../../kube/api/affinity.ts";
 import { newMetadata } from "../../kube/api/metadata.ts";
 import { driverOf } from "../../kube/api/migrated-volumes.ts";
-import { isNodeLocal, isZonal, isZoneLabel, replicationOf } from "../../kube/api/provisioners.ts";
+import {
+  isNodeLocal,
+  isShareOfUnknownDriver,
+  isZonal,
+  isZoneLabel,
+  replicationOf,
+} from "../../kube/api/provisioners.ts";
 import { labelOf } from "../../kube/api/selectors.ts";
 import {
   defaultClassOf,
@@ -105,7 +111,7 @@ export function bindPodVolumes(
     assert(storageClass !== undefined, "a claim that is provisioned has a class");
     const nodes =
       storageClass.replication === "twoZones" ? Array.from(cache.nodeOrder, (id) => cache.node(id)) : [];
-    const terms = replicated(topologyOf(table, storageClass, node), claim, storageClass, nodes);
+    const terms = replicated(topologyOf(table, claim, storageClass, node), claim, storageClass, nodes);
     bind(table, claim, provision(table, claim, storageClass, terms).object);
   }
 }
@@ -118,15 +124,17 @@ function canProvision({ provisioner }: StorageClass): boolean {
  * Returns the node affinity of a volume that is provisioned for the node. It requires the node's values for
  * the topology keys that the CSI driver registered there. If the driver is not registered, it uses the keys
  * in the storage class's allowedTopologies, or else the zone label. A volume on the node's own disk also requires its
- * hostname.
+ * hostname, and the file share of an unknown driver requires nothing.
  */
 function topologyOf(
   volumes: VolumesView,
+  claim: PersistentVolumeClaim,
   storageClass: StorageClass,
   node: NodeInfo,
 ): NodeSelectorTerm["matchExpressions"] {
   const { provisioner, allowedTopologies } = storageClass;
   const driver = volumes.csiNode(node.name)?.drivers.find(({ name }) => name === driverOf(provisioner));
+  if (driver === undefined && isShareOfUnknownDriver(storageClass, claim.spec)) return [];
   const restricted = [...new Set(allowedTopologies.flatMap((term) => term.map(({ key }) => key)))];
   // A disk is in one zone even if its class names only a region.
   const needsZone = restricted.length === 0 || (isZonal(storageClass) && !restricted.some(isZoneLabel));

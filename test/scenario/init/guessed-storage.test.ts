@@ -2,6 +2,7 @@
 import { expect, it } from "vitest";
 import { BadInput } from "../../../src/experiments/input/bad-input.ts";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
+import { storageAssumptions } from "../../../src/kube/rules/storage-assumptions.ts";
 import { generateScenario } from "../../../src/scenario/init/generate.ts";
 import { workload } from "./fixtures.ts";
 
@@ -65,6 +66,22 @@ it("lets a class of the input decide", () => {
   };
   const result = generated([disks, claim("media", "ReadWriteMany"), spread("media")]);
   expect(result).toMatchObject({ assumesShare: false, pending: expect.stringContaining("media") });
+});
+
+it("shares the ReadWriteMany claim of a class whose driver is unknown, and says so", () => {
+  const trident = {
+    apiVersion: "storage.k8s.io/v1",
+    kind: "StorageClass",
+    metadata: { name: "netapp" },
+    provisioner: "csi.trident.netapp.io",
+    volumeBindingMode: "WaitForFirstConsumer",
+  };
+  const spec = { storageClassName: "netapp" };
+  const claims = [claim("media", "ReadWriteMany", spec), claim("ledger", "ReadWriteOnce", spec)];
+  const { pending, objects } = generated([trident, ...claims, spread("media"), spread("ledger")]);
+  expect(pending).toContain("ledger");
+  expect(pending).not.toContain("media");
+  expect(storageAssumptions(objects)).toEqual([expect.stringMatching(/^ReadWriteMany volumes of .* netapp/)]);
 });
 
 it("takes a missing claim for a share only if several pods mount it", () => {

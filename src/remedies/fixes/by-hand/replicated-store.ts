@@ -12,10 +12,10 @@ import { valueAt } from "../../../base/units/plain-data.ts";
 import { nameText } from "../../../base/words.ts";
 import { cachesOf } from "../../../cluster/model/data.ts";
 import type { Volume } from "../../../kube/api/pods.ts";
+import { ASSUMED_PROVISIONER } from "../../../kube/api/provisioners.ts";
 import { defaultClassOf } from "../../../kube/api/storage.ts";
 import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../../kube/api/well-known.ts";
 import type { Mapping } from "../../../kube/read/operators/manifest.ts";
-import { ASSUMED_PROVISIONER } from "../../../kube/read/storage.ts";
 import { dataStoreKind, imageName } from "../../../scenario/applications/data-stores.ts";
 import type { Edit, WrittenObject } from "../../manifests/edits.ts";
 import {
