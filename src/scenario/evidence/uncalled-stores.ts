@@ -26,9 +26,10 @@ import { addressesIn } from "./addresses.ts";
 import { shortestChains } from "./call-chains.ts";
 import type { CompiledInput } from "./compiled-input.ts";
 import { hasHiddenSettings } from "./hidden-settings.ts";
-import { inferCalls } from "./infer-calls.ts";
+import { inferCalls, TELEMETRY_KEY } from "./infer-calls.ts";
 import {
   isApplication,
+  isConnectionPool,
   isDatabase,
   isDataStore,
   isMonitoring,
@@ -77,33 +78,26 @@ function findSuspectedCalls(input: CompiledInput): SuspectedCall[] {
   if (databases.length === 0) return [];
   const roles = serviceRolesOf(input);
   const calls = knownCalls(input);
-  const reachedFrom = (workloads: readonly WorkloadObject[]): WorkloadObject[] => [
-    ...shortestChains(calls, workloads, graph.backends).distances.keys(),
-  ];
   const entries = [...graph.backends].filter(([service]) => roles.entry.includes(subjectOf(service)));
   const frontEnds = [...new Set(entries.flatMap(([, workloads]) => workloads))]
     .filter(isClient)
     .map((workload): FrontEnd => {
-      const reached = reachedFrom([workload]);
+      const reached = reachedFrom([workload], calls, graph);
       const hiding = reached.filter((callee) => isClient(callee) && hasHiddenSettings(callee, configuration));
       return { workload, reached, hiding };
     });
   const auxiliary = roles.internal.flatMap(({ of, isAuxiliary }) => (isAuxiliary ? of : []));
   const suspected = databases
     .filter((store) => !auxiliary.includes(subjectOf(store)))
-    .flatMap((store) =>
-      suspectsOf(store, frontEnds, graph).flatMap((frontEnd) => {
-        const call = allowedCall(frontEnd, store, input, reachedFrom);
-        return call ? { ...call, store } : [];
-      }),
-    );
+    .flatMap((store) => allowedCalls(suspectsOf(store, frontEnds, graph), store, calls, input));
   const distinct = Map.groupBy(suspected, ({ from, to }) => `${subjectOf(from)} ${nameOf(to)}`);
   return Array.from(distinct.values(), ([call]) => present(call, "a group has a call"));
 }
 
 /** The list that `init` has inferred is marked as an assumption, until the user has checked it and deleted the mark. */
 function statesAllCalls({ workload, assumptions = [] }: ScenarioSpec): boolean {
-  if (assumptions.some(({ accepts }) => accepts === "unlistedCall")) return true;
+  if (assumptions.some(({ accepts }) => accepts === "unlistedCall" || accepts === "uncalledStore"))
+    return true;
   return workload?.calls !== undefined && !assumptions.some(({ field }) => field === "workload.calls");
 }
 
@@ -115,8 +109,10 @@ function knownCalls({ graph, model }: CompiledInput): Call[] {
     const [from, to] = [workloads.get(call.from), services.get(`${call.namespace}/${call.service}`)];
     return from && to ? { from, to } : [];
   });
-  const { calls, leftOut } = inferCalls(graph);
-  return [...listed, ...calls, ...leftOut];
+  const { calls, cyclic, leftOut } = inferCalls(graph);
+  // These explain why a store exists. Any other call that is left out may be the one that requests need.
+  const forTelemetry = leftOut.filter(({ setting }) => TELEMETRY_KEY.test(setting.name));
+  return [...listed, ...calls, ...cyclic, ...forTelemetry];
 }
 
 /** Returns the main Service of each database, apart from those of the cluster, of monitoring and of other stores. */
@@ -179,33 +175,55 @@ function isClient(workload: WorkloadObject): boolean {
 }
 
 /**
- * Returns the likeliest call by which the front end reaches the store, among those that the NetworkPolicies allow. The last
+ * Returns the likeliest call by which each front end reaches the store, among those that the NetworkPolicies allow. The last
  * choice is a call to a known client of the store, as from a web server to an API whose address is in its image.
  */
-function allowedCall(
-  { reached, hiding }: FrontEnd,
+function allowedCalls(
+  frontEnds: readonly FrontEnd[],
   store: Service,
-  { graph, objects }: CompiledInput,
-  reachedFrom: (workloads: readonly WorkloadObject[]) => WorkloadObject[],
-): Call | undefined {
-  const callers = [...new Set([...hiding, ...reached.filter(isClient)])];
-  const allowedTo = (to: Service): Call | undefined => {
-    const isAllowed = (caller: WorkloadObject): boolean => !isCallForbidden(caller, to, objects);
-    const others = graph.running.filter(
-      (other) => isClient(other) && !graph.backends.get(to)?.includes(other),
-    );
-    // Policies that admit nobody are written for other labels, such as those of the real release name.
-    const from = callers.find(isAllowed) ?? (others.some(isAllowed) ? undefined : callers[0]);
-    return from && { from, to };
-  };
-  const isKnownClient = ([service, workloads]: [Service, readonly WorkloadObject[]]): boolean =>
-    graph.clientsOf(service) === "inCluster" && includesStore(reachedFrom(workloads), store, graph);
-  return (
-    allowedTo(store) ??
-    graph.backends
-      .entries()
-      .filter(isKnownClient)
-      .map(([service]) => allowedTo(service))
-      .find((call) => call !== undefined)
+  calls: readonly Call[],
+  input: CompiledInput,
+): SuspectedCall[] {
+  if (frontEnds.length === 0) return [];
+  const { graph } = input;
+  const clients = [...graph.backends].flatMap(([service, workloads]) =>
+    graph.clientsOf(service) === "inCluster" &&
+    !workloads.some(isDataStore) &&
+    includesStore(reachedFrom(workloads, calls, graph), store, graph)
+      ? service
+      : [],
   );
+  const callees = [store, ...clients].map((to) => ({ to, admits: admissionOf(to, input) }));
+  return frontEnds.flatMap(({ reached, hiding }) => {
+    const callers = [...hiding, ...reached.filter(isClient)];
+    for (const { to, admits } of callees) {
+      const from = callers.find(admits);
+      if (from !== undefined) return { from, to, store };
+    }
+    return [];
+  });
+}
+
+/** Policies that admit nobody are written for other labels, such as those of the real release name, so they show nothing. */
+function admissionOf(
+  callee: Service,
+  { graph, objects }: CompiledInput,
+): (caller: WorkloadObject) => boolean {
+  const isAllowed = (caller: WorkloadObject): boolean => !isCallForbidden(caller, callee, objects);
+  const isOtherClient = (other: WorkloadObject): boolean =>
+    (isClient(other) || isConnectionPool(other)) && !graph.backends.get(callee)?.includes(other);
+  let admitsNobody: boolean | undefined;
+  return (caller) => {
+    if (isAllowed(caller)) return true;
+    admitsNobody ??= !graph.running.filter(isOtherClient).some(isAllowed);
+    return admitsNobody;
+  };
+}
+
+function reachedFrom(
+  workloads: readonly WorkloadObject[],
+  calls: readonly Call[],
+  graph: ServiceGraph,
+): WorkloadObject[] {
+  return [...shortestChains(calls, workloads, graph.backends).distances.keys()];
 }

@@ -53,6 +53,12 @@ describe("a database in the namespace of an entry Service", () => {
       expect(suspected(shop, site("blog", reading(name)), store("db"))).toEqual([]);
   });
 
+  it("is suspected if its call seems optional, unless that is for telemetry", () => {
+    const withVariable = (name: string) =>
+      suspected(site("web", pod("app:1", { [name]: "db" })), store("db"));
+    expect([withVariable("EXTERNAL_DB_HOST"), withVariable("TRACING_HOST")]).toEqual([["web db"], []]);
+  });
+
   it("does not count as reached through a console", () => {
     expect(suspected(site("web"), site("console", naming("db", "phpmyadmin:5")), store("db"))).toEqual([
       "web db",

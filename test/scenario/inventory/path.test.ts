@@ -107,6 +107,10 @@ describe("the path of an objective", () => {
     const unlisted = { objects: [cluster], workload: { calls: undefined } };
     const patches = { "Deployment/web": withContainer({ envFrom: [{ secretRef: { name: "external" } }] }) };
     expect(gapsOf({ ...unlisted, patches })).toEqual(DECIDING);
-    expect(gapsOf(unlisted)).toEqual(OFF_PATH);
+    // It can also be in an image, unless the user rules that out.
+    expect(gapsOf(unlisted)).toEqual(DECIDING);
+    const assumptions = [{ accepts: "uncalledStore", text: "only reports use pg" }];
+    expect(gapsOf({ ...unlisted, spec: { assumptions } })).toEqual(OFF_PATH);
+    expect(gapsOf({ ...unlisted, patches, spec: { assumptions } })).toEqual(DECIDING);
   });
 });
