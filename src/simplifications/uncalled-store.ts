@@ -34,7 +34,7 @@ export const SIMPLIFICATION: Simplification<UncalledStore> = {
   doubt: {
     rank: 15,
     reading: "Every request needs the store.",
-    assumed: "requests need no store to which no call leads",
+    assumed: "requests need only the stores that they are known to call",
     statedIn: "workload.calls",
     worse: ({ evidence }) => evidence.flatMap(readingsOf),
   },
