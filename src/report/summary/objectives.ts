@@ -5,6 +5,7 @@ import { isMissed, isTested } from "../../assessment/judgement/judge.ts";
 import { judgeObjective, NO_TEST } from "../../assessment/judgement/judge-scenario.ts";
 import { fails, statusOf, worseStatusFirst } from "../../assessment/label.ts";
 import type { ScenarioResults } from "../../assessment/scenario-results.ts";
+import { present } from "../../base/assert.ts";
 import { selectorsText } from "../../base/failures/failure-selectors.ts";
 import { METRICS } from "../../base/metrics/metric-table.ts";
 import { boundText } from "../../base/metrics/metric-text.ts";
@@ -64,9 +65,10 @@ export function statedObjectives(results: readonly ObjectiveResult[]): Objective
 
 const STATED_MAX = 2;
 
-/** A bound of 0 has no margin to compare. */
-function usedFraction({ spareSeconds, objective: { atMost } }: ObjectiveResult): number {
-  return spareSeconds === undefined || !atMost ? 0 : 1 - spareSeconds / atMost;
+/** Only a bound above 0 on a time after a failure has a margin to compare. */
+function usedFraction({ spareSeconds, objective }: ObjectiveResult): number {
+  if (spareSeconds === undefined) return 0;
+  return 1 - spareSeconds / present(objective.atMost, "only an upper bound has time to spare");
 }
 
 /** Returns the verdict that is furthest from meeting its objective. */
