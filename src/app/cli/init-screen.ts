@@ -15,6 +15,7 @@ import { commandFor, type Terminal } from "./terminal.ts";
 
 const ASSUMPTIONS_MAX = 4;
 const NO_SERVICE = "No Service with pods was found, so the scenario cannot show what users notice.";
+const ONE_ZONE = "Nothing survives the loss of the only zone, so the scenario tries nodes.";
 const OTHER_ENVIRONMENTS_MAX = 8;
 const GUESSED = { nodes: ["nodes", "zones"], storageclasses: ["StorageClasses"] } as const;
 
@@ -31,6 +32,7 @@ export function initScreen(scenario: InitializedScenario, hasSites: boolean, ter
     ...(hasSites && damaged !== undefined
       ? [`${damaged} has objectives and placeholders of its own. It asks:`, `  ${DAMAGED_DATA.question}`]
       : []),
+    ...(scenario.zones === 1 && !scenario.isDesign ? [ONE_ZONE] : []),
     ...(clusterStep === undefined
       ? [`${counts}; next: ${run}`]
       : [counts, ...clusterStepLines(clusterStep, terminal), `Without access to the cluster: ${run}`]),

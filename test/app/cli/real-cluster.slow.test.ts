@@ -82,8 +82,9 @@ it("replaces the guesses beside one overlay of a repository", async () => {
 });
 
 it("refers to plain manifests, and loses each node of a cluster without zones", async () => {
-  const { scenario, answer, path, workspace } = await follow({ "k8s/app.yaml": APP }, K3S, "");
+  const { second, scenario, answer, path, workspace } = await follow({ "k8s/app.yaml": APP }, K3S, "");
   expect(scenario).toMatch(/manifests: .*"\.\.\/k8s".*"\.\.\/real-cluster\.yaml"/);
+  expect(second).toContain("the only zone");
   expect(scenario).toContain("eachNode: true");
   expect(fileSource(workspace.folder).list(join(path, ".."))).toEqual(["scenario.yaml"]);
   expect(answer).toMatch(/Simulated: .* on 3 nodes/);

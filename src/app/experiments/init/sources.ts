@@ -466,7 +466,7 @@ async function renderEntries(
     passWarning(warn, line, { file: "", path: "", message, severity: "warning", warning, omissions });
   }
   if (isEmpty) throw noWorkloadError(errors, missing);
-  if (errors.length > 0) throw new BadInput([...errors.map(({ message }) => message)]);
+  if (errors.length > 0) throw new BadInput(errors.map(({ message }) => message));
   const ignores = [...addOns];
   const text = `the remote add-ons (${listText(ignores)}) take no capacity and serve no request`;
   return { documents, assumptions: ignores.length === 0 ? [] : [{ text, ignores }] };
