@@ -78,7 +78,7 @@ describe("the summary of one policy", () => {
     const outages = Array.from({ length: 24 }, (_, index) => ({ name: `web-${index}`, seconds: 300 }));
     const run = runOf(0, outages);
     const screen = screenOf(inputOf([{ ...run, metrics: [...run.metrics, ...LOST_WRITES] }], [RTO]));
-    expect(screen).toContainEqual(expect.stringContaining("more rows"));
+    expect(screen).toContainEqual(expect.stringContaining("Not shown"));
     expect(screen).toContainEqual(expect.stringMatching(/^shop\/db .* 2s /));
   });
 
@@ -169,10 +169,10 @@ describe("the summary of one policy", () => {
     expect(screen[0]).toMatch(/^FAIL .*shop\/pg.* 5s .*loss-1/);
     expect(screen.slice(0, 2)).toMatchSnapshot();
     expect(screen.slice(3, 7)).toEqual([
-      "SERVICE     OBJECTIVE   loss-1  loss-0",
-      "shop/web    RTO –        10s ?   10s ?",
-      "shop/pg     RPO 0s        5s ✕    0s",
-      "shop/redis  RPO, cache    9s      9s",
+      "SERVICE     OBJECTIVE     loss-1  loss-0",
+      "shop/web    none (RTO)     10s ?   10s ?",
+      "shop/pg     RPO 0s          5s ✕    0s",
+      "shop/redis  none (cache)    9s      9s",
     ]);
     expect(screen.filter((line) => line.startsWith("Cause"))).toEqual([expect.stringContaining("shop/pg")]);
   });
@@ -404,7 +404,7 @@ describe("the summary of one policy", () => {
     expect(screen.filter((line) => line.length > 80)).toEqual([]);
     // The mean RTO is 221s for the first Service, so 40 exceed 240s.
     const shown = screen.filter((line) => line.endsWith("✕")).length;
-    expect(screen.join(" ")).toContain(`${60 - shown} more rows: ${40 - shown} missed`);
+    expect(screen.join(" ")).toContain(`Not shown: ${40 - shown} missed`);
     expect(screen.filter((line) => line.includes("is waiting for")).length).toBeLessThanOrEqual(1);
   });
 });

@@ -29,7 +29,7 @@ function answerOf(
   const input = inputOf([{ ...run, metrics }], objectives, { trialFacts: trialFacts({ entryServices }) });
   const summary = summaryOf(input);
   const screen = screenOf(summary, input);
-  const rowNames = screen.flatMap((line) => /^shop\/(\S+) +R[TP]O /.exec(line)?.[1] ?? []);
+  const rowNames = screen.flatMap((line) => /^shop\/(\S+) +(?:R[TP]O|none) /.exec(line)?.[1] ?? []);
   return { summary, screen, rowNames };
 }
 
@@ -73,7 +73,7 @@ describe("the rows", () => {
   it("keep the first Service that users call and the store, however many others miss", () => {
     const { screen, rowNames } = answerOf({ web: 50, ...many("app", 300) }, [rto("*", 120)], ["web"]);
     expect([rowNames[0], rowNames.at(-1)]).toEqual(["web", "pg"]);
-    expect(screen.join(" ")).toContain(`${32 - rowNames.length} more rows: ${32 - rowNames.length} missed`);
+    expect(screen.join(" ")).toContain(`${32 - rowNames.length} missed (app0, app1, app10 and`);
     expect(screen.length).toBeLessThanOrEqual(FIRST_SCREEN_LINES);
   });
 
@@ -82,7 +82,7 @@ describe("the rows", () => {
     const { screen, rowNames } = answerOf({ web: 50, ...many("job", 10) }, objectives, ["web"]);
     // The WARN is about the slowest, so that has a row.
     expect(rowNames).toEqual(["web", "job29", "pg"]);
-    expect(screen.join(" ")).toMatch(/29 without an objective.*shop\/job28 \(38s\)/);
+    expect(screen.join(" ")).toMatch(/29 without an objective \(job28: 38s\)/);
   });
 });
 
@@ -96,7 +96,7 @@ describe("a table that is too wide", () => {
       const state: CellState = column === missed ? "missed" : "met";
       const text = column === missed ? "until repair" : "11m 30s";
       const rank = column === missed ? 0 : 1 + column;
-      return { text, state, rank, objective: "15m", isHarmed: true } as ServiceCell;
+      return { text, state, rank, objective: "15m", harm: "limited" } as ServiceCell;
     };
     return {
       columns,
@@ -115,7 +115,9 @@ describe("a table that is too wide", () => {
   }
 
   function linesOf(table: ServiceTable): string[] {
-    const lines = (serviceSection(table, [], 80).at(-1)?.lines ?? []).map(plainText);
+    const lines = (serviceSection(table, { required: [], optional: [] }, 80).at(-1)?.lines ?? []).map(
+      plainText,
+    );
     expect(widestOf(lines)).toBeLessThanOrEqual(80);
     return lines;
   }

@@ -49,6 +49,8 @@ export interface CellPosition {
 export interface ServiceTableRow extends Pick<TableSubject, "of" | "name" | "metric" | "kind"> {
   /** Whether users call the Service. */
   readonly isEntry: boolean;
+  /** Set for a Service whose pods are those of a store. */
+  readonly servesStore?: true;
   /** The distinct bounds of its cells, such as `4m` and `site 1h`. All but the most common say where they apply. */
   readonly objectives: readonly string[];
   /** One for each column. It is null where the runs have no value. */
@@ -64,8 +66,8 @@ export interface ServiceCell
   readonly replication: number | null;
   /** Its place among all cells, from 0 for the one that most needs attention. */
   readonly rank: number;
-  /** False if nothing was lost, or nothing was tested. */
-  readonly isHarmed: boolean;
+  /** It is `none` if nothing was lost or tested, and `lasting` for an outage without an end and a loss without a copy. */
+  readonly harm: "none" | "limited" | "lasting";
 }
 
 /** Returns null if nothing failed, or if the scenario has neither traffic nor data. */
@@ -73,9 +75,17 @@ export function serviceTableOf(input: ScenarioResults, summary: Summary, model: 
   const outcomes = summary.recovery?.failures ?? [];
   const columns = columnsOf(outcomes, input, model);
   const named = statedObjectives(summary.objectives)[0];
-  const { entryServices } = input.trialFacts;
+  const { entryServices, internalServices = [] } = input.trialFacts;
   const placeOf = ({ of }: TableSubject): number =>
     entryServices.includes(of) ? entryServices.indexOf(of) : entryServices.length;
+  // The main database is the one that the most important Service needs.
+  const needOf = ({ of, kind }: TableSubject): number => {
+    const callers = internalServices.flatMap(({ workloads, neededBy }) =>
+      kind === "store" && workloads.includes(of) ? neededBy : [],
+    );
+    const place = entryServices.findIndex((service) => callers.includes(service));
+    return place < 0 ? entryServices.length : place;
+  };
   const rows = tableSubjects(input, summary, model)
     .map((subject) => {
       const values = columns.map(({ members }) =>
@@ -88,9 +98,16 @@ export function serviceTableOf(input: ScenarioResults, summary: Summary, model: 
     })
     // etcd loses objects only if it is restored.
     .filter(({ subject, hasValue }) => hasValue || subject.kind === "called")
-    .sort((a, b) => placeOf(a.subject) - placeOf(b.subject) || byKindAndName(a.subject, b.subject));
+    .sort(
+      (a, b) =>
+        placeOf(a.subject) - placeOf(b.subject) ||
+        kindRank(a.subject) - kindRank(b.subject) ||
+        needOf(a.subject) - needOf(b.subject) ||
+        byName(a.subject, b.subject),
+    );
   if (!rows.some(({ hasValue }) => hasValue)) return null;
 
+  const stores = new Set(rows.flatMap(({ subject }) => (subject.kind === "store" ? subject.of : [])));
   const partial = partialNodeLosses(model, outcomes);
   const placed = rows
     .flatMap(({ values }, row) =>
@@ -113,6 +130,7 @@ export function serviceTableOf(input: ScenarioResults, summary: Summary, model: 
       metric: subject.metric,
       kind: subject.kind,
       isEntry: entryServices.includes(subject.of),
+      ...(subject.metric === "rto" && subject.aliases.some((of) => stores.has(of)) && { servesStore: true }),
       objectives: boundsOf(
         values.map((value) => value?.objective ?? ""),
         columns,
@@ -171,8 +189,8 @@ export function boundsOf(
 function cellOf(value: JudgedValue, rank: number, input: ScenarioResults, summary: Summary): ServiceCell {
   const { text, state, objective, note, outcome, replication } = value;
   const evidence = evidenceOf(value, input, summary.policy);
-  const isHarmed = Boolean(value.seconds);
-  return { text, state, objective, note, failure: outcome.failure, replication, rank, isHarmed, ...evidence };
+  const harm = value.seconds === Infinity ? "lasting" : value.seconds ? "limited" : "none";
+  return { text, state, objective, note, failure: outcome.failure, replication, rank, harm, ...evidence };
 }
 
 interface Column {
@@ -250,17 +268,14 @@ function moreUrgentFirst(a: JudgedValue, b: JudgedValue): number {
 
 const KIND_ORDER: readonly TableSubject["kind"][] = ["service", "called", "store", "cache"];
 
-function byKindAndName(a: TableSubject, b: TableSubject): number {
-  const [first, second] = [a.name.toLowerCase(), b.name.toLowerCase()];
-  return (
-    KIND_ORDER.indexOf(a.kind) - KIND_ORDER.indexOf(b.kind) ||
-    Number(isEtcd(a)) - Number(isEtcd(b)) ||
-    Number(first > second) - Number(first < second)
-  );
+/** The objects in etcd come after the user's own stores. */
+function kindRank({ kind, of }: TableSubject): number {
+  return parseSubject(of).kind === "etcd" ? KIND_ORDER.length : KIND_ORDER.indexOf(kind);
 }
 
-function isEtcd({ of }: TableSubject): boolean {
-  return parseSubject(of).kind === "etcd";
+function byName(a: TableSubject, b: TableSubject): number {
+  const [first, second] = [a.name.toLowerCase(), b.name.toLowerCase()];
+  return Number(first > second) - Number(first < second);
 }
 
 function isNamed({ subject, outcome }: JudgedValue, named: ObjectiveResult | undefined): boolean {

@@ -17,7 +17,7 @@ export function scopeSentences(
   const [only] = failures.length === 1 ? failures : [];
   return [
     explanation.decides === undefined ? horizonText(failures) : "",
-    only ? incident || `This is${whenText(only)}.` : addedText(recovery),
+    only ? incident || `This is${whenText(only)}.` : "",
     stepsText(failures),
     rankings.length > 0 ? `With ${recovery.policy}.` : "",
     recovery.sharedFailures ? sharedText(recovery) : "",
@@ -48,8 +48,9 @@ export function troubleSentences(failures: readonly FailureOutcome[]): string[] 
   );
 }
 
-function addedText({ failures, addedFailures = [] }: RecoveryTable): string {
+/** It is "" for a table of one failure. */
+export function addedText({ failures, addedFailures = [] }: RecoveryTable): string {
   const count = failureCount(failures.filter(({ failure }) => addedFailures.includes(failure)));
   const added = count === 1 ? "1 failure was" : `${count} failures were`;
-  return count === 0 ? "" : `${added} added to test the objectives.`;
+  return count === 0 || failures.length === 1 ? "" : `${added} added to test the objectives.`;
 }

@@ -22,7 +22,7 @@ import { loadSentence, shortageSentence } from "../survivor-text.ts";
 import { uncoveredNotes } from "../uncovered-text.ts";
 import { allCourseLines, courseSection, wayBackLines } from "./course.ts";
 import { allAssumptionLines, detailParagraphs } from "./details.ts";
-import { scopeSentences, troubleSentences } from "./failure-notes.ts";
+import { addedText, scopeSentences, troubleSentences } from "./failure-notes.ts";
 import { improvementLines } from "./improvements.ts";
 import { accountLines } from "./inventory.ts";
 import { marginSection } from "./margins.ts";
@@ -30,7 +30,7 @@ import { objectiveSection, spareLines } from "./objectives.ts";
 import { recoveryLines } from "./recovery.ts";
 import { replayLines } from "./risks.ts";
 import { FIRST_SCREEN_LINES, fittedLines, growing, type Paragraph, type Section, whole } from "./screen.ts";
-import { allServiceLines, serviceSection } from "./service-table.ts";
+import { allServiceLines, serviceSection, type TableNotes } from "./service-table.ts";
 import { solutionSections } from "./solution.ts";
 import { joinedSections, type Line, labelledLines, styledLines } from "./styles.ts";
 import { verdictLines } from "./summary.ts";
@@ -158,17 +158,19 @@ function objectiveTable(
 }
 
 /** The notes of the table of services, which are about the failures that an objective covers. */
-function failureNotes(summary: Summary, isUnsearched: boolean, hasTimeline: boolean): string[] {
+function failureNotes(summary: Summary, isUnsearched: boolean, hasTimeline: boolean): TableNotes {
   const { recovery, unchallenged } = summary;
-  if (recovery === null) return [];
+  if (recovery === null) return { required: [], optional: [] };
   const covered = recovery.failures.filter(({ isUncovered }) => !isUncovered);
   const failures = covered.length === 0 ? recovery.failures : covered;
-  return [
-    isUnsearched && unchallenged === undefined ? UNSEARCHED_NOTE : "",
-    ...scopeSentences(recovery, failures, summary),
-    ...(hasTimeline ? [] : troubleSentences(failures)),
-    ...yearlySentences(recovery).slice(0, 1),
-  ];
+  return {
+    required: [
+      ...scopeSentences(recovery, failures, summary),
+      ...(hasTimeline ? [] : troubleSentences(failures)),
+      ...yearlySentences(recovery).slice(0, 1),
+    ],
+    optional: [isUnsearched && unchallenged === undefined ? UNSEARCHED_NOTE : "", addedText(recovery)],
+  };
 }
 
 /** Without a table of services, this has the Services whose requests failed, or else the key numbers. */

@@ -28,7 +28,7 @@ import {
 } from "../recovery-text.ts";
 import { sampledText } from "../risk-text.ts";
 import type { Summary } from "../summary/types.ts";
-import { scopeSentences } from "./failure-notes.ts";
+import { addedText, scopeSentences } from "./failure-notes.ts";
 import { type Line, styledLines } from "./styles.ts";
 import { headedBlocks, wrapped } from "./wrap.ts";
 
@@ -85,6 +85,7 @@ export function recoveryLines(recovery: RecoveryTable | null, summary: Summary, 
       ? `${UNSEARCHED_NOTE}${hasEndedAtFail ? " See --fail-on-risk." : ""}`
       : "",
     ...scopeSentences(recovery, failures, summary),
+    addedText(recovery),
     ...yearlySentences(recovery),
     Math.max(...runs) > 1 || sampled !== ""
       ? `The values are the worst of ${rangeText(runs, "run")}${each}${sampled}.`

@@ -1,6 +1,6 @@
 /**
- * Fits the table of services into the width of the terminal. A name is the last thing to be cut. If the table is too wide, its
- * titles wrap, then the names lose their namespaces, then the bounds of a row get a line each, and then the least urgent
+ * Fits the table of services into the width of the terminal. A name is the last thing to be cut. If the table is too wide, the
+ * names lose their namespaces, then the titles wrap, then the bounds of a row get a line each, and then the least urgent
  * columns go.
  */
 
@@ -29,7 +29,13 @@ interface Form {
 }
 
 const NARROWEST: Form = { wrapsTitles: true, omitsNamespaces: true, stacksBounds: true };
-const FORMS: readonly Form[] = [{}, { wrapsTitles: true }, { ...NARROWEST, stacksBounds: false }, NARROWEST];
+const FORMS: readonly Form[] = [
+  {},
+  { omitsNamespaces: true },
+  { ...NARROWEST, stacksBounds: false },
+  NARROWEST,
+];
+const UNCUT_FORMS: readonly Form[] = [{}, { wrapsTitles: true }];
 const GAP = "  ";
 const STATE_STYLES: Readonly<Partial<Record<CellState, Style>>> = {
   missed: "bad",
@@ -58,11 +64,10 @@ export function fittedColumns(
 /** The columns that do not fit continue in further tables. */
 export function uncutLines(table: ServiceTable, { rows, columns }: ShownCells, width: number): Line[] {
   if (columns.length === 0) return [];
-  const forms = FORMS.filter(({ omitsNamespaces }) => !omitsNamespaces);
   for (let count = columns.length; ; count--) {
     const first = { rows, columns: columns.slice(0, count) };
     const lines =
-      fittingLines(table, first, forms, width) ?? (count === 1 && tableLines(table, first, NARROWEST));
+      fittingLines(table, first, UNCUT_FORMS, width) ?? (count === 1 && tableLines(table, first, NARROWEST));
     if (lines)
       return joinedSections([lines, uncutLines(table, { rows, columns: columns.slice(count) }, width)]);
   }
@@ -156,23 +161,30 @@ function boundLines(
   hasObjectives: boolean,
   form: Form,
 ): string[] {
-  if (kind === "cache" && objectives.length === 0) return ["RPO, cache"];
-  const [first = hasObjectives ? NOT_MEASURED : "", ...others] = objectives;
-  const bounds = [`${metric.toUpperCase()} ${first}`.trimEnd(), ...others.map(displayed)];
+  if (kind === "cache" && objectives.length === 0) return [hasObjectives ? "none (cache)" : "RPO, cache"];
+  const title = metric.toUpperCase();
+  const [first, ...others] = objectives;
+  if (first === undefined) return [hasObjectives ? `none (${title})` : title];
+  const bounds = [`${title} ${first}`, ...others.map(displayed)];
   return form.stacksBounds ? bounds : [bounds.join(", ")];
 }
 
-/** A name keeps its namespace if it would otherwise look like that of another subject, and it is not cut if two would then look alike. */
-function namesOf({ rows }: ServiceTable, shown: ShownCells, { omitsNamespaces, nameWidth }: Form): string[] {
-  const bareOf = ({ of, name }: ServiceTableRow): string => {
-    const { namespace } = parseSubject(of);
-    return name.startsWith(`${namespace}/`) ? name.slice(`${namespace}/`.length) : name;
-  };
-  const isDistinct = (row: ServiceTableRow): boolean =>
-    rows.every((other) => other.name === row.name || bareOf(other) !== bareOf(row));
+/** No name is cut if two would then look alike. */
+function namesOf(table: ServiceTable, shown: ShownCells, { omitsNamespaces, nameWidth }: Form): string[] {
   const names = shown.rows
-    .flatMap((index) => rows[index] ?? [])
-    .map((row) => displayed(omitsNamespaces && isDistinct(row) ? bareOf(row) : row.name));
+    .flatMap((index) => table.rows[index] ?? [])
+    .map((row) => displayed(omitsNamespaces ? shortName(table, row) : row.name));
   const cut = names.map((name) => shortened(name, nameWidth ?? Infinity));
   return new Set(cut).size === new Set(names).size ? cut : names;
+}
+
+/** The name without its namespace, unless it would then look like that of another subject, or it has a display name. */
+export function shortName({ rows }: ServiceTable, row: ServiceTableRow): string {
+  const isDistinct = rows.every((other) => other.name === row.name || bareName(other) !== bareName(row));
+  return isDistinct && displayed(row.name) === row.name ? bareName(row) : row.name;
+}
+
+function bareName({ of, name }: ServiceTableRow): string {
+  const prefix = `${parseSubject(of).namespace}/`;
+  return name.startsWith(prefix) ? name.slice(prefix.length) : name;
 }

@@ -1,40 +1,54 @@
 /** Prints the report's table of services against kinds of failure. It chooses the rows and columns; service-columns.ts lays them out. */
 
-import { countText } from "../../base/words.ts";
+import { listText } from "../../base/words.ts";
 import { firstRows, isInternal } from "../data/first-rows.ts";
 import { CELL_STATES, resultMark, resultWord } from "../data/service-states.ts";
 import type { ServiceCell, ServiceTable, ServiceTableRow } from "../data/service-table.ts";
 import { growing, type Section } from "./screen.ts";
-import { fittedColumns, type ShownCells, uncutLines } from "./service-columns.ts";
+import { fittedColumns, type ShownCells, shortName, uncutLines } from "./service-columns.ts";
 import { type Line, styledLines } from "./styles.ts";
 import { proseWidth, wrapped } from "./wrap.ts";
 
 /** The rank of each row, for {@link growing}. */
-const ROW_RANKS = [0, 0, 0.2, 0.4, 0.4, 1, 1, 1, 2, 2, 3, 3, 6, 6, 8, 8];
+const ROW_RANKS = [0, 0, 0.1, 0.4, 0.4, 1, 1, 1, 2, 2, 3, 3, 6, 6, 8, 8];
+const NOTES_RANK_MIN = 1;
 /** More internal Services without an objective get one sentence instead of their rows. */
 const UNBOUNDED_ROWS_MAX = 2;
 
-/** `notes` are the sentences that follow those about the table itself. */
-export function serviceSection(table: ServiceTable, notes: readonly string[], width: number): Section {
+/** The sentences that follow those about the table itself. */
+export interface TableNotes {
+  readonly required: readonly string[];
+  /** They give way to the rows. */
+  readonly optional: readonly string[];
+}
+
+export function serviceSection(
+  table: ServiceTable,
+  { required, optional }: TableNotes,
+  width: number,
+): Section {
   const columns = coveredColumns(table);
   const candidates = rowCandidates(table);
-  const opening = table.opening ? candidates.findIndex(([index]) => index === table.opening?.row) : undefined;
-  return growing(ROW_RANKS, candidates.length, false, (count) => {
+  const opening = candidates.findIndex(([index]) => index === table.opening?.row);
+  const linesOf = (count: number, notes: readonly string[]): Line[] => {
     const chosen = firstRows(
       candidates.map(([, row]) => row),
-      opening,
+      opening < 0 ? undefined : opening,
       count,
     );
     const rows = candidates.filter((_, place) => chosen.includes(place)).map(([index]) => index);
     const { lines, shown } = fittedColumns(table, { rows, columns }, width);
     const sentences = [
       keySentence(table, shown),
-      ...hiddenRowSentences(table, { rows, columns }),
+      hiddenRowSentence(table, { rows, columns }),
       hiddenColumnSentence(table, columns, shown),
       ...notes,
     ];
     return [...lines, ...styledLines(wrapped(sentences.join(" "), proseWidth(width)), "dim")];
-  });
+  };
+  const forms = growing(ROW_RANKS, candidates.length, false, (count) => linesOf(count, required));
+  const rank = Math.max(NOTES_RANK_MIN, ...forms.map((form) => form.rank));
+  return [...forms, { rank, lines: linesOf(forms.length, [...required, ...optional]) }];
 }
 
 /** The whole table, for `--details`. */
@@ -85,27 +99,32 @@ function keySentence(table: ServiceTable, shown: ShownCells): string {
   return keys.size === 0 ? "" : `${[...keys].join(", ")}.`;
 }
 
-/** Counts the rows that have no room by their results, and names the slowest Service without an objective. */
-function hiddenRowSentences(table: ServiceTable, { rows, columns }: ShownCells): string[] {
+/** For example `Not shown: 5 missed (api, wiki and 3 more), 9 without an objective (db: until repair).` */
+function hiddenRowSentence(table: ServiceTable, { rows, columns }: ShownCells): string {
   const hidden = table.rows
     .flatMap((row, index) => {
       const [cell] = cellsIn(table, { rows: [index], columns });
       return rows.includes(index) || cell === undefined ? [] : { row, cell };
     })
-    .sort((a, b) => a.cell.rank - b.cell.rank);
-  if (hidden.length === 0) return [];
+    .sort((a, b) => CELL_STATES.indexOf(a.cell.state) - CELL_STATES.indexOf(b.cell.state));
   const bounded = hidden.filter(({ row }) => !isUnbounded(row));
-  const counts = Array.from(Map.groupBy(bounded, ({ cell }) => resultWord(cell.state)))
-    .filter(([word]) => word !== "")
-    .map(([word, members]) => `${members.length} ${word}`);
+  const parts = Array.from(
+    Map.groupBy(bounded, ({ cell }) => resultWord(cell.state)),
+    ([word, members]) => {
+      const names = new Set(members.map(({ row }) => shortName(table, row)));
+      const isMissed = members.some(({ cell }) => cell.state === "missed");
+      return `${members.length} ${word || "not judged"}${isMissed ? ` (${listText([...names])})` : ""}`;
+    },
+  );
   const unbounded = hidden.filter(({ row }) => isUnbounded(row));
-  const slowest = unbounded.find(({ row, cell }) => row.metric === "rto" && cell.isHarmed);
-  const example = slowest ? `, at worst ${slowest.row.name} (${slowest.cell.text})` : "";
-  const parts = [
-    ...counts,
-    ...(unbounded.length > 0 ? [`${unbounded.length} without an objective${example}`] : []),
-  ];
-  return [`… and ${countText(hidden.length, "more row")}${parts.length > 0 ? `: ${parts.join(", ")}` : ""}.`];
+  const outages = unbounded
+    .filter(({ row, cell }) => row.metric === "rto" && cell.harm !== "none")
+    .sort((a, b) => a.cell.rank - b.cell.rank);
+  // The row of a store has only its lost writes, and so looks fine while the store is down.
+  const slowest = outages.find(({ row, cell }) => row.servesStore && cell.harm === "lasting") ?? outages[0];
+  const example = slowest ? ` (${shortName(table, slowest.row)}: ${slowest.cell.text})` : "";
+  if (unbounded.length > 0) parts.push(`${unbounded.length} without an objective${example}`);
+  return parts.length === 0 ? "" : `Not shown: ${parts.join(", ")}.`;
 }
 
 /** For example `--details also has "Node lost" (missed), "Link down" (met).` */
