@@ -43,10 +43,10 @@ function manifest(apiVersion: string, kind: string, name: string, spec: object) 
   return { apiVersion, kind, metadata: { name }, spec };
 }
 
-function ingress(name: string, path = "/") {
+function ingress(name: string, path = "/", hosts = [`${name}.shop.example`]) {
   const paths = [{ path, pathType: "Prefix", backend: { service: { name, port: { number: 80 } } } }];
   return manifest("networking.k8s.io/v1", "Ingress", name, {
-    rules: [{ host: `${name}.example`, http: { paths } }],
+    rules: hosts.map((host) => ({ host, http: { paths } })),
   });
 }
 
@@ -142,6 +142,30 @@ describe("the Services that users call", () => {
     const subjects = names.map((name) => SUBJECT + name);
     expect(roles.entry).toEqual(subjects);
     expect(objectives.filter((text) => text.startsWith("rto"))).toEqual(subjects.map((of) => `rto ${of}`));
+  });
+
+  it.each<[string, Record<string, string[]>]>([
+    ["a domain itself", { z: ["shop.example"], a: ["repo.shop.example"] }],
+    ["www", { z: ["www.shop.example"], a: ["repo.shop.example"] }],
+    ["a domain below co.uk", { z: ["shop.co.uk"], a: ["repo.shop.co.uk"] }],
+    ["a domain below gov.bc.ca", { z: ["roads.gov.bc.ca"], a: ["maps.roads.gov.bc.ca"] }],
+    ["the domain with the most hosts", { z: ["shop.example"], y: ["a.example"], a: ["repo.shop.example"] }],
+    ["a host that is not for operators", { z: ["id.test.example"], a: ["metrics.eu.test.example"] }],
+    ["a name that is not for operators", { z: ["id.shop.example"], "a-admin": ["shop.example"] }],
+    ["a site that also has a host for operators", { z: ["shop.example", "admin.shop.example"], a: [""] }],
+  ])("start with %s", (_title, hostsByName) => {
+    const objects = Object.entries(hostsByName).flatMap(([name, hosts]) => [
+      ...app(name),
+      ingress(name, "/", hosts),
+    ]);
+    expect(open(init(objects)).roles.entry).toEqual(Object.keys(hostsByName).map((name) => SUBJECT + name));
+  });
+
+  it("decide which node is lost", () => {
+    const { failures } = open(init([...database("db"), ...app("api"), ...app("web"), ingress("web")])).spec;
+    expect(failures?.find(({ name }) => name === "node-lost")?.scope).toEqual({
+      nodeOf: "deployment/default/web",
+    });
   });
 
   it("are those of a store, if the input has nothing else", () => {

@@ -11,7 +11,7 @@
 
 import { withNamespace } from "../../base/metrics/subject.ts";
 import type { InternalService, ServiceRoles } from "../../base/service-roles.ts";
-import { sortTexts, sumOf } from "../../base/units/lists.ts";
+import { sumOf } from "../../base/units/lists.ts";
 import type { Model } from "../../cluster/model/model.ts";
 import type { RouteRule } from "../../kube/api/routes.ts";
 import { exposingRoutes } from "../../kube/rules/exposure.ts";
@@ -19,15 +19,14 @@ import { keepsRunning, ownersOf, PodIndex } from "../../kube/rules/pod-index.ts"
 import { subjectOf, workloadSize } from "../../kube/rules/workload-kinds.ts";
 import type { CompiledInput } from "../evidence/compiled-input.ts";
 import { routingProxies } from "../evidence/ingress-controllers.ts";
-import { textIn } from "../evidence/manifests.ts";
 import { isDataStore } from "../evidence/roles.ts";
+import { byImportance, type RankedService } from "./entry-ranking.ts";
 import { Evidence } from "./evidence.ts";
 import type { ImportanceInput } from "./input.ts";
 import { statedFinder } from "./stated.ts";
 
 /** What is known about a Service with traffic. */
-interface ServiceFacts {
-  readonly of: string;
+interface ServiceFacts extends RankedService {
   readonly workloads: readonly string[];
   /** It is undefined if neither the user nor the evidence says. */
   readonly level: "critical" | "background" | "auxiliary" | undefined;
@@ -36,13 +35,11 @@ interface ServiceFacts {
   readonly isRouted: boolean;
   /** Whether only those who can log in to the cluster can use it. */
   readonly needsClusterLogin: boolean;
-  readonly podCount: number;
   /** Whether `workload.traffic` names it, or a host that leads to it. */
   readonly isListed: boolean;
   readonly hasObjective: boolean;
   readonly passesEntryPoint: boolean;
   readonly isCalled: boolean;
-  readonly isStore: boolean;
   /** Whether it selects an ingress controller or a gateway. */
   readonly isProxy: boolean;
   /** The Services that its requests need, directly or through others. */
@@ -52,7 +49,7 @@ interface ServiceFacts {
 export function serviceRolesOf(input: CompiledInput): ServiceRoles {
   if (input.model.traffic.length === 0) return { entry: [], internal: [] };
   const all = servicesIn(input);
-  const entry = byImportance(entryServicesIn(all), all, input);
+  const entry = byImportance(entryServicesIn(all), input);
   const withUsers = all.filter(
     (service) => entry.includes(service) || service.isListed || service.hasObjective,
   );
@@ -100,42 +97,6 @@ function entryServicesIn(all: readonly ServiceFacts[]): ServiceFacts[] {
   return all.filter((service) => counted.has(service) || service.level === "critical");
 }
 
-/** A store comes last. Of the others, a whole host precedes a path below one. Needing a store, and then more pods, break a tie. */
-function byImportance(
-  entry: readonly ServiceFacts[],
-  all: readonly ServiceFacts[],
-  input: CompiledInput,
-): ServiceFacts[] {
-  const atRoot = servicesAtRootPath(input);
-  const stores = all.filter(({ isStore }) => isStore);
-  const needsStore = ({ needs }: ServiceFacts): number => Number(stores.some(({ of }) => needs.has(of)));
-  const names = sortTexts(entry.map(({ of }) => of));
-  return entry.toSorted(
-    (a, b) =>
-      Number(a.isStore) - Number(b.isStore) ||
-      Number(atRoot.has(b.of)) - Number(atRoot.has(a.of)) ||
-      needsStore(b) - needsStore(a) ||
-      b.podCount - a.podCount ||
-      names.indexOf(a.of) - names.indexOf(b.of),
-  );
-}
-
-const ROOT_PATH = /^(?:\/(?:\*|\.\*|\(\.\*\))?)?$/;
-
-function servicesAtRootPath({ objects, manifests }: CompiledInput): Set<string> {
-  const ofRules = exposingRoutes(objects)
-    .flatMap(({ rules }) => rules)
-    .filter(({ path }) => ROOT_PATH.test(path))
-    .flatMap(backendsOf);
-  const ofOpenShift = manifests
-    .filter(({ kind, field }) => kind === "Route" && ROOT_PATH.test(textIn(field, "spec", "path")))
-    .map(({ field }) => {
-      const namespace = textIn(field, "metadata", "namespace") || "default";
-      return `service/${namespace}/${textIn(field, "spec", "to", "name")}`;
-    });
-  return new Set([...ofRules, ...ofOpenShift]);
-}
-
 function backendsOf({ backends }: RouteRule): string[] {
   return backends.map(({ service }) => `service/${service}`);
 }
@@ -172,6 +133,8 @@ function servicesIn(input: CompiledInput): ServiceFacts[] {
   const calledWorkloads = new Set(
     importance.requested.flatMap(calleesOf).flatMap((of) => backends.get(of) ?? []),
   );
+  const isStore = (service: string): boolean =>
+    (backends.get(service) ?? []).some((workload) => stores.has(workload));
   const traffic = Map.groupBy(model.traffic, serviceSubject);
   return [...traffic].map(([of, entries]): ServiceFacts => {
     const workloads = backends.get(of) ?? [];
@@ -180,6 +143,7 @@ function servicesIn(input: CompiledInput): ServiceFacts[] {
     const isListed =
       spec.workload?.defaultTraffic === undefined || listed.includes(of) || (listsHosts && isExposed);
     const stated = statedFor([of]) ?? statedFor(workloads);
+    const needs = reachedFrom(of, calleesOf);
     return {
       of,
       workloads,
@@ -193,9 +157,10 @@ function servicesIn(input: CompiledInput): ServiceFacts[] {
       passesEntryPoint:
         model.network.entryPoints !== undefined && entries.some(({ inCluster }) => !inCluster),
       isCalled: workloads.some((workload) => calledWorkloads.has(workload)),
-      isStore: workloads.some((workload) => stores.has(workload)),
+      isStore: isStore(of),
       isProxy: workloads.some((workload) => proxies.has(workload)),
-      needs: reachedFrom(of, calleesOf),
+      needs,
+      needsStore: needs.values().some(isStore),
     };
   });
 }
