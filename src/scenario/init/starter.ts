@@ -115,14 +115,13 @@ export function starterScenario(
     if (model === undefined) return facts;
     // The rows of a table are all services that the user cares about.
     const { input } = facts.table ? {} : compiledOf(facts, [...trialParts, trafficWithoutAddOnsPart]);
+    const objectiveSubjects = input && objectiveSubjectsIn({ ...input, manifests: writtenManifests });
     return {
       ...facts,
       nodeCount: model.topology.nodes.filter(({ joinsAtUs }) => joinsAtUs === undefined).length,
       settlingUs: settlingOf(model),
-      survivable: survivableClasses(model, facts.isSnapshot),
-      ...(input && {
-        objectiveSubjects: objectiveSubjectsIn({ ...input, manifests: writtenManifests }),
-      }),
+      survivable: survivableClasses(model, facts.isSnapshot, objectiveSubjects?.services[0]),
+      ...(objectiveSubjects && { objectiveSubjects }),
     };
   };
   const starter = (known: ClusterFacts, warnings: readonly string[] = []): StarterScenario => {

@@ -11,6 +11,7 @@
  */
 import type { FailureClass } from "../../../base/failures/failure-selectors.ts";
 import type { Model } from "../../../cluster/model/model.ts";
+import { ownersOf, PodIndex } from "../../../kube/rules/pod-index.ts";
 import { isWorkload, subjectOf, workloadSize } from "../../../kube/rules/workload-kinds.ts";
 import type { FailureInput } from "../../schema/failures.ts";
 
@@ -26,11 +27,15 @@ export interface SurvivableClass {
  * The smallest failures come first. The scenario of a snapshot gets no further failures, because they would more than double
  * the runs of a whole cluster. Its objective covers the zones, and the loss of a part of one still gives a WARN if it misses.
  */
-export function survivableClasses(model: Model, isSnapshot: boolean): SurvivableClass[] {
-  return classesOfTopology(model).filter(({ failures }) => !isSnapshot || failures.length === 0);
+export function survivableClasses(
+  model: Model,
+  isSnapshot: boolean,
+  mainService?: string,
+): SurvivableClass[] {
+  return classesOfTopology(model, mainService).filter(({ failures }) => !isSnapshot || failures.length === 0);
 }
 
-function classesOfTopology(model: Model): SurvivableClass[] {
+function classesOfTopology(model: Model, mainService: string | undefined): SurvivableClass[] {
   const { sites, centres, racks, nodes, routing } = model.topology;
   const hasZones = centres.length > 1;
   const losses = (
@@ -55,7 +60,10 @@ function classesOfTopology(model: Model): SurvivableClass[] {
     targetCount: (centres.length * (centres.length - 1)) / 2,
   };
   return [
-    losses("anyNode", hasZones ? exampleNode(model).map((scope) => ({ name: "node-lost", scope })) : []),
+    losses(
+      "anyNode",
+      hasZones ? exampleNode(model, mainService).map((scope) => ({ name: "node-lost", scope })) : [],
+    ),
     ...(rack ? [losses("anyRack", [{ name: "rack-lost", scope: { rack: rack.name } }])] : []),
     ...(hasZones ? [losses("anyCentre", [])] : []),
     ...(sites.length > 1
@@ -72,10 +80,14 @@ function classesOfTopology(model: Model): SurvivableClass[] {
 
 /**
  * Each node is lost with its zone, so one serves as an example. It is named by a workload if possible, so that the failure
- * stays valid when the user replaces the nodes.
+ * stays valid when the user replaces the nodes. The workload of the main Service is preferred, because that gives the headline.
  */
-function exampleNode({ objects, topology }: Model): FailureInput["scope"][] {
-  const workload = objects
+function exampleNode({ objects, topology }: Model, mainService: string | undefined): FailureInput["scope"][] {
+  const index = new PodIndex(objects);
+  const backends = objects.flatMap((object) =>
+    object.kind === "Service" && subjectOf(object) === mainService ? ownersOf(index.behind(object)) : [],
+  );
+  const workload = [...backends, ...objects]
     .filter(isWorkload)
     .find(
       (object) =>
