@@ -1,6 +1,6 @@
 import type { Signs } from "../../scenario/applications/signs.ts";
 
 export const SIGNS: Signs = {
-  store: { kind: "database", images: ["cockroach", "cockroachdb"] },
+  store: { kind: "database", isGeneralPurpose: true, images: ["cockroach", "cockroachdb"] },
   profiles: [{ name: "cockroachdb", words: ["cockroachdb"] }],
 };

@@ -3,6 +3,7 @@ import type { Signs } from "../../scenario/applications/signs.ts";
 export const SIGNS: Signs = {
   store: {
     kind: "database",
+    isGeneralPurpose: true,
     images: ["mongo", "mongodb"],
     ports: [27_017],
     dataDirectories: ["/data/db", "/bitnami/mongodb"],

@@ -4,14 +4,15 @@ import type { Signs } from "./signs.ts";
 export const OTHER_STORES: readonly Signs[] = [
   { store: { kind: "cache", images: ["keydb", "dragonfly"] } },
   { store: { kind: "cache", images: ["memcached"], ports: [11_211], hasIndependentReplicas: true } },
-  { store: { kind: "database", images: ["mssql"], ports: [1433] }, addresses: { schemes: ["sqlserver"] } },
+  {
+    store: { kind: "database", isGeneralPurpose: true, images: ["mssql"], ports: [1433] },
+    addresses: { schemes: ["sqlserver"] },
+  },
+  { store: { kind: "database", isGeneralPurpose: true, images: ["db", "database", "oracle"] } },
   {
     store: {
       kind: "database",
       images: [
-        "db",
-        "database",
-        "oracle",
         "documentdb",
         "dynamodb",
         "couchdb",

@@ -51,6 +51,8 @@ export interface StoreSigns {
   readonly images: readonly string[];
   /** The default ports that show it even in an image of another name. */
   readonly ports?: readonly number[];
+  /** Set if applications call it "the database", as in DATABASE_URL. They name a broker or a search engine otherwise. */
+  readonly isGeneralPurpose?: true;
   /** Where its usual images keep their data. */
   readonly dataDirectories?: readonly string[];
   /** Matches a setting with which it keeps its data in another system. */

@@ -6,7 +6,8 @@
  *
  * 1. The store's resource creates or names it. Each product lists these Secrets as `storeSecrets` in its objects.ts.
  * 2. The input lacks it, but it is such a Secret of another namespace, of which it is then a copy, or of another release name.
- * 3. The store's own server takes its password from it, as in most charts.
+ * 3. The store's own server takes its password from it, as in most charts. A Secret of general settings, which all workloads
+ *    of an application are given, shows nothing.
  *
  * For example, the StatefulSet `db` and the Deployment `web` both read the entry `password` of the Secret `db-auth`. `web` then
  * gets a setting with the address of the Service `db`, under the name of its variable. infer-calls.ts treats it like any other.
@@ -29,9 +30,9 @@ import {
   MONITOR_IMAGE,
   mainServicesOf,
   programOf,
-  STORE_WORD,
 } from "./roles.ts";
 import type { ServiceGraph } from "./service-graph.ts";
+import { isNamedFor } from "./store-names.ts";
 
 const PASSWORD = /pass(?:word|wd)?s?(?![a-z])|pwd/i;
 /** Charts mount the passwords of a server from volumes such as `postgresql-password`, `mysql-credentials` and `mongodb-secrets`. */
@@ -39,7 +40,8 @@ const PASSWORD_VOLUME = /password|credentials|secrets$/;
 /** A server shares these with workloads that are not its clients. */
 const OTHER_PURPOSE =
   /(?<![a-z])(?:s3|aws|gcs|azure|bucket|backups?|tls|ssl|certs?|keystore|truststore|ldap)(?![a-z])/i;
-const STORE_ENTRY = new RegExp(`(?<![a-z])(?:${STORE_WORD})(?![a-z])|^(?:password|uri|dsn)$`, "i");
+/** These say nothing about their purpose, so the name of their Secret does. */
+const PLAIN_ENTRY = /^(?:password|uri|dsn)$/i;
 
 /** A reference that leads to a store. */
 interface Lead {
@@ -56,10 +58,11 @@ export function withStoreSecrets(
   const declared = declaredSecrets(graph, configuration);
   const passwords = Map.groupBy(serverPasswords(graph, configuration), ({ secret }) => secret);
   if (declared.length === 0 && passwords.size === 0) return graph.settings;
-  const servicesFor = ({ kind, name, ...reference }: SourceReference, namespace: string): Service[] => {
+  const servicesFor = (reference: SourceReference, namespace: string): Service[] => {
+    const { kind, name, key } = reference;
     if (kind !== "Secret") return [];
     const isMissing = !configuration.hasSource(kind, namespace, name);
-    const ofResources = declaredServices(declared, { namespace, name, key: reference.key, isMissing });
+    const ofResources = declaredServices(declared, { namespace, name, key, isMissing });
     if (ofResources.length > 0) return unlessAmbiguous(ofResources);
     return servicesWithPassword(reference, passwords.get(`${namespace}/${name}`) ?? [], graph);
   };
@@ -194,15 +197,18 @@ function serverPasswords(graph: ServiceGraph, configuration: PodConfiguration): 
   });
 }
 
-/** One Secret often has all passwords of an application, so reading another of its entries shows little. */
+/** One Secret often has all settings of an application, so reading all of it, or another of its entries, shows little. */
 function servicesWithPassword(
-  { key, givenAs }: Pick<SourceReference, "key" | "givenAs">,
+  { name, key, givenAs }: SourceReference,
   passwords: readonly ServerPassword[],
   graph: ServiceGraph,
 ): Service[] {
-  const sameEntry = passwords.filter((password) => key === undefined || password.key === key);
-  const isAboutStore = [key ?? "", givenAs].some((name) => STORE_ENTRY.test(name));
-  const stores = (sameEntry.length === 0 && isAboutStore ? passwords : sameEntry).map(({ store }) => store);
+  const isMeant = ({ store }: ServerPassword): boolean => {
+    if (key === undefined) return isNamedFor(name, store);
+    return isNamedFor(`${key} ${givenAs}`, store) || (PLAIN_ENTRY.test(key) && isNamedFor(name, store));
+  };
+  const sameEntry = key === undefined ? [] : passwords.filter((password) => password.key === key);
+  const stores = (sameEntry.length > 0 ? sameEntry : passwords.filter(isMeant)).map(({ store }) => store);
   // A primary and its replicas have the same passwords.
   const services = [...Map.groupBy(stores, programOf).values()].flatMap((servers) =>
     unlessAmbiguous(mainServicesOf(servers, graph)),

@@ -175,40 +175,49 @@ describe("a Secret that a store's resource creates or names", () => {
 
 describe("a Secret from which a store's server takes its password", () => {
   const postgres = (name = "db") =>
-    server(name, "postgres:17", reads("auth", "password", "POSTGRES_PASSWORD"));
+    server(name, "postgres:17", reads("db-auth", "password", "POSTGRES_PASSWORD"));
 
   it("leads to it from a variable, an import and a volume, although the input lacks the Secret", () => {
     const clients = [
-      app("a", reads("auth", "password")),
-      app("b", imports("auth")),
-      app("c", ...mounts("auth", "auth")),
+      app("a", reads("db-auth", "password")),
+      app("b", imports("db-auth")),
+      app("c", ...mounts("db-auth", "db-auth")),
     ];
     expect(callsOf(...clients, postgres())).toEqual(["a>db", "b>db", "c>db"]);
   });
 
   it("can be mounted, as in Bitnami's charts", () => {
-    const db = server("db", "bitnami/postgresql:17", ...mounts("postgresql-password", "auth"));
-    expect(callsOf(app("web", reads("auth", "password")), db)).toEqual(["web>db"]);
+    const db = server("db", "bitnami/postgresql:17", ...mounts("postgresql-password", "db-auth"));
+    expect(callsOf(app("web", reads("db-auth", "password")), db)).toEqual(["web>db"]);
   });
 
   it("leads only to the store whose entry the client reads", () => {
-    const cache = server("cache", "redis:8", reads("auth", "redis", "REDIS_PASSWORD"));
+    const cache = server("cache", "redis:8", reads("db-auth", "redis", "REDIS_PASSWORD"));
     const clients = [
-      app("web", reads("auth", "redis", "REDIS_PASSWORD")),
-      app("mail", reads("auth", "smtp-password")),
+      app("web", reads("db-auth", "redis", "REDIS_PASSWORD")),
+      app("mail", reads("db-auth", "smtp-password")),
     ];
     expect(callsOf(...clients, postgres(), cache)).toEqual(["web>cache"]);
   });
 
   it("leads to the primary, and to neither of two equal servers", () => {
-    const web = app("web", imports("auth"));
+    const web = app("web", imports("db-auth"));
     expect(callsOf(web, postgres("db-read"), postgres("db-primary"))).toEqual(["web>db-primary"]);
     expect(callsOf(web, postgres("blue"), postgres("green"))).toEqual([]);
   });
 
+  it("leads nowhere if it has general settings, unless the client reads the store's entry", () => {
+    const db = server("db", "postgres:17", imports("shop-env"));
+    const search = server("search", "elasticsearch:9", imports("shop-env"));
+    const callsWith = (container: Plain) => callsOf(app("web", container), db, search);
+    expect(callsWith(imports("shop-env"))).toEqual([]);
+    expect(callsWith(reads("shop-env", "SMTP_PASSWORD"))).toEqual([]);
+    expect(callsWith(reads("shop-env", "DB_PASSWORD"))).toEqual(["web>db"]);
+  });
+
   it("makes no caller of an exporter or an operator, and no client of whoever shares its backup keys", () => {
-    const exporter = app("stats", { image: "postgres-exporter:1", ...imports("auth") });
-    expect(callsOf(exporter, app("db-operator", imports("auth")), postgres())).toEqual([]);
+    const exporter = app("stats", { image: "postgres-exporter:1", ...imports("db-auth") });
+    expect(callsOf(exporter, app("db-operator", imports("db-auth")), postgres())).toEqual([]);
     expect(callsOf(app("web", imports("s3-keys")), server("db", "postgres:17", imports("s3-keys")))).toEqual(
       [],
     );

@@ -1,0 +1,45 @@
+/** Decides which store the name of a variable or a Secret is about. */
+
+import type { WorkloadObject } from "../../kube/api/workloads.ts";
+import { ALL_SIGNS, type Signs } from "../applications/signs.ts";
+import { programOf } from "./roles.ts";
+
+const GENERAL_WORDS = ["db", "database", "datasource"];
+const STORES = ALL_SIGNS.filter(({ store }) => store !== undefined && store.kind !== "other");
+
+/** A product decides before a general word, so `MONGO_DB_URL` is not about PostgreSQL, although `DB_URL` can be. */
+export function isNamedFor(name: string, store: WorkloadObject): boolean {
+  const words = wordsOf(name);
+  const products = productsOf(store);
+  const named = STORES.filter((product) =>
+    productWords(product).some((word) => words.includes(word) && !GENERAL_WORDS.includes(word)),
+  );
+  if (named.length > 0) return named.some((product) => products.includes(product));
+  if (`-${words.join("-")}-`.includes(`-${store.metadata.name}-`)) return true;
+  const isGeneralPurpose = products.some((product) => product.store?.isGeneralPurpose);
+  return isGeneralPurpose && words.some((word) => GENERAL_WORDS.includes(word));
+}
+
+function productsOf(store: WorkloadObject): Signs[] {
+  const words = wordsOf(programOf(store)).map((word) => word.replace(/\d+$/, ""));
+  const ports = store.template.spec.containers[0]?.ports ?? [];
+  return STORES.filter(
+    (product) =>
+      productWords(product).some((word) => words.includes(word)) ||
+      ports.some(({ containerPort }) => product.store?.ports?.includes(containerPort)),
+  );
+}
+
+function productWords({ store, addresses }: Signs): string[] {
+  return [...(store?.images ?? []), ...(addresses?.variables ?? [])];
+}
+
+/** Splits `dbPassword`, `DB_PASSWORD` and `DBPASSWORD` alike. */
+function wordsOf(name: string): string[] {
+  return name
+    .replace(/(?<=[a-z])(?=[A-Z][a-z])/g, " ")
+    .toLowerCase()
+    .replace(/(?:host|pass|ur[il])(?:name|word)?(?![a-z])/g, " $&")
+    .split(/[^a-z0-9]+/)
+    .filter((word) => word !== "");
+}
