@@ -4,7 +4,8 @@ import { afterAll, describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import { present } from "../../src/base/assert.ts";
 import { firstRows } from "../../src/report/data/first-rows.ts";
-import { boundsOf } from "../../src/report/data/service-table.ts";
+import type { JudgedValue } from "../../src/report/data/service-cells.ts";
+import { boundsOf, worstOfColumn } from "../../src/report/data/service-table.ts";
 import { runReportIn, serviceTableProblems } from "../answers/harness/service-table.ts";
 import { Workspace } from "../app/cli/harness.ts";
 import { nodePool, serviceOf, sizedWorkload, workloadOf } from "../small-scenario.ts";
@@ -61,6 +62,16 @@ describe("the table of services", () => {
       cells: [{ state, rank }],
     }));
     expect(firstRows(rows, 3, 4)).toEqual([0, 2, 3, 4]);
+  });
+
+  it("shows the highest value of a column, also if a lower one is at risk, but never in place of a miss", () => {
+    const value = (state: string, seconds: number) => ({ state, seconds, note: state }) as JudgedValue;
+    expect(worstOfColumn([value("atRisk", 0), value("met", 51)], undefined)).toMatchObject({
+      state: "atRisk",
+      note: "atRisk",
+      seconds: 51,
+    });
+    expect(worstOfColumn([value("missed", 300), value("unjudged", 900)], undefined)?.seconds).toBe(300);
   });
 
   it("says where each further bound of a row applies", () => {

@@ -9,6 +9,7 @@
  * centre b is. Its cell under "Centre" says 6m, is missed, and refers to that run of the challenge.
  */
 
+import { greatest } from "d3-array";
 import type { VerdictStatus } from "../../assessment/label.ts";
 import type { ScenarioResults } from "../../assessment/scenario-results.ts";
 import { present } from "../../base/assert.ts";
@@ -89,10 +90,10 @@ export function serviceTableOf(input: ScenarioResults, summary: Summary, model: 
   const rows = tableSubjects(input, summary, model)
     .map((subject) => {
       const values = columns.map(({ members }) =>
-        members
-          .flatMap((outcome) => judgedValue(subject, outcome, input, summary) ?? [])
-          .sort((a, b) => worseValueFirst(a, b) || Number(isNamed(b, named)) - Number(isNamed(a, named)))
-          .at(0),
+        worstOfColumn(
+          members.flatMap((outcome) => judgedValue(subject, outcome, input, summary) ?? []),
+          named,
+        ),
       );
       return { subject, values, hasValue: values.some((value) => value !== undefined) };
     })
@@ -184,6 +185,21 @@ export function boundsOf(
     const labels = new Set(own.map(({ noun, title }) => (isAmbiguous(noun) ? title : noun)));
     return index === 0 ? bound : `${[...labels].join(", ")} ${bound}`;
   });
+}
+
+/** If the failure that is at risk has a low value, such as 0s, the cell keeps its mark but shows the highest value. */
+export function worstOfColumn(
+  values: readonly JudgedValue[],
+  named: ObjectiveResult | undefined,
+): JudgedValue | undefined {
+  const [urgent] = values.toSorted(
+    (a, b) => worseValueFirst(a, b) || Number(isNamed(b, named)) - Number(isNamed(a, named)),
+  );
+  if (urgent?.state !== "atRisk" || urgent.seconds === null) return urgent;
+  const highest = greatest(values, ({ seconds }) => seconds ?? undefined);
+  if (highest === undefined || highest.seconds === urgent.seconds) return urgent;
+  const { state, note, risks, doubt } = urgent;
+  return { ...highest, state, note, risks, ...(doubt && { doubt }) };
 }
 
 function cellOf(value: JudgedValue, rank: number, input: ScenarioResults, summary: Summary): ServiceCell {
