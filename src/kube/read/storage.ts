@@ -102,6 +102,10 @@ const ZONAL_SHARES = [
   { names: /^(?:standard|premium|zonal)-rwx$/, provisioner: "filestore.csi.storage.gke.io" },
 ];
 
+/** The usual names of classes that have only disks, on EKS, AKS, GKE, DigitalOcean, Hetzner and k3s. */
+const DISK_CLASSES =
+  /^(?:(?:ebs-)?(?:gp|io)[123](?:-.*)?|ebs(?:-.*)?|managed-(?:csi|premium)(?:-.*)?|.*-rwo|do-block-storage.*|hcloud-volumes|local-path)$/;
+
 /**
  * Generates manifests for the missing storage: StorageClasses that provision a disk wherever the pod is scheduled, or a
  * file share for a ReadWriteMany claim; ReadWriteMany claims; and volumes that every node can reach.
@@ -134,7 +138,7 @@ export function assumedStorage(
     ...[...classes].map((name) =>
       assumedClass(name, {
         isDefault: makesDefault && name === DEFAULT_CLASS,
-        hasShares: withShares.has(name),
+        hasShares: withShares.has(name) && !DISK_CLASSES.test(name),
         provider,
       }),
     ),

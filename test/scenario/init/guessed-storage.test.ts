@@ -57,6 +57,14 @@ it("takes a ReadWriteMany block device for a disk", () => {
   expect(result).toMatchObject({ assumesShare: false, pending: expect.stringContaining("media") });
 });
 
+it.each(["gp3", "do-block-storage", "standard-rwo"])(
+  "takes the class %s for a disk, whatever a claim asks for",
+  (storageClassName) => {
+    const result = generated([claim("media", "ReadWriteMany", { storageClassName }), spread("media")]);
+    expect(result).toMatchObject({ assumesShare: false, pending: expect.stringContaining("media") });
+  },
+);
+
 it("lets a class of the input decide", () => {
   const disks = {
     apiVersion: "storage.k8s.io/v1",
