@@ -28,7 +28,7 @@ export const SIMPLIFICATION: Simplification<UncalledStore> = {
       "A list in `workload.calls` ends the doubt. The list that `init` infers does so only once you have deleted the entries of `assumptions` with `field: workload.calls`.",
     ],
   },
-  remedy: { field: "workload.calls", text: "list the calls, and delete any assumptions about this field" },
+  remedy: { field: "workload.calls", text: "add the call if requests need the store" },
   metrics: REQUESTS,
   ...fromDependencies(uncalledStores),
   doubt: {
