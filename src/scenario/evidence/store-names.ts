@@ -16,8 +16,19 @@ export function isNamedFor(name: string, store: WorkloadObject): boolean {
   );
   if (named.length > 0) return named.some((product) => products.includes(product));
   if (`-${words.join("-")}-`.includes(`-${store.metadata.name}-`)) return true;
-  const isGeneralPurpose = products.some((product) => product.store?.isGeneralPurpose);
-  return isGeneralPurpose && words.some((word) => GENERAL_WORDS.includes(word));
+  return isGeneralPurpose(store) && words.some((word) => GENERAL_WORDS.includes(word));
+}
+
+export function isGeneralPurpose(store: WorkloadObject): boolean {
+  return productsOf(store).some((product) => product.store?.isGeneralPurpose);
+}
+
+/** Returns the application that a store is named after, such as `shop` for `shop-db` and for `shop-redis-master`. */
+export function ownerNameOf(store: WorkloadObject): string | undefined {
+  const storeWords = [...GENERAL_WORDS, ...productsOf(store).flatMap(productWords)];
+  const words = store.metadata.name.split("-");
+  const index = words.findIndex((word) => storeWords.includes(word));
+  return index > 0 ? words.slice(0, index).join("-") : undefined;
 }
 
 function productsOf(store: WorkloadObject): Signs[] {

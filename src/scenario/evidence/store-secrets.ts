@@ -11,6 +11,7 @@
  *
  * For example, the StatefulSet `db` and the Deployment `web` both read the entry `password` of the Secret `db-auth`. `web` then
  * gets a setting with the address of the Service `db`, under the name of its variable. infer-calls.ts treats it like any other.
+ * If no Secret leads to a store, presumed-stores.ts looks for one by its name.
  */
 
 import type { Service } from "../../kube/api/services.ts";
@@ -23,6 +24,7 @@ import type { StoreSecret } from "../../kube/read/store-secrets.ts";
 import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { addressesIn } from "./addresses.ts";
 import { nameIn, textIn } from "./manifests.ts";
+import { type Lead, presumedLeads } from "./presumed-stores.ts";
 import {
   isConnectionPool,
   isDataStore,
@@ -43,18 +45,16 @@ const OTHER_PURPOSE =
 /** These say nothing about their purpose, so the name of their Secret does. */
 const PLAIN_ENTRY = /^(?:password|uri|dsn)$/i;
 
-/** A reference that leads to a store. */
-interface Lead {
-  readonly reference: SourceReference;
-  readonly service: Service;
-  readonly isForStart: boolean;
-}
-
 /** Returns the settings of the graph, with one more for each Secret that leads to a store which no other setting does. */
 export function withStoreSecrets(
   graph: ServiceGraph,
   configuration: PodConfiguration,
 ): ServiceGraph["settings"] {
+  const followed = { ...graph, settings: withSecretsOfStores(graph, configuration) };
+  return withLeads(followed, (client) => presumedLeads(client, followed, configuration));
+}
+
+function withSecretsOfStores(graph: ServiceGraph, configuration: PodConfiguration): ServiceGraph["settings"] {
   const declared = declaredSecrets(graph, configuration);
   const passwords = Map.groupBy(serverPasswords(graph, configuration), ({ secret }) => secret);
   if (declared.length === 0 && passwords.size === 0) return graph.settings;
@@ -76,6 +76,13 @@ export function withStoreSecrets(
           return services.map((service) => ({ reference, service, isForStart: isInit }));
         }),
       );
+  return withLeads(graph, leadsOf);
+}
+
+function withLeads(
+  graph: ServiceGraph,
+  leadsOf: (client: WorkloadObject) => Lead[],
+): ServiceGraph["settings"] {
   return new Map(
     [...graph.settings].map(([workload, settings]) => {
       const leads = isDataStore(workload) || isPlatform(workload) ? [] : leadsOf(workload);
@@ -104,7 +111,7 @@ function newLeads(client: WorkloadObject, leads: readonly Lead[], graph: Service
 
 function settingOf({ reference, service, isForStart }: Lead): Setting {
   return {
-    name: reference.by === "variable" ? reference.givenAs : `Secret ${reference.name}`,
+    name: reference.by === "variable" ? reference.givenAs : `${reference.kind} ${reference.name}`,
     text: `${service.metadata.name}.${service.metadata.namespace}.svc`,
     field: reference.field,
     isForStart,

@@ -166,10 +166,11 @@ describe("a Secret that a store's resource creates or names", () => {
   });
 
   it("is followed under another release name of a chart", () => {
-    const web = app("web", reads("prod-db-pguser-shop", "host", "DB_HOST"));
+    const web = app("web", reads("prod-db-pguser-shop", "password"));
     const ofChart = crunchy({}, { labels: { "helm.sh/chart": "db-1.0.0" } });
     expect([callsOf(web, ofChart), callsOf(web, crunchy())]).toEqual([["web>db-primary"], []]);
-    expect(scenarioOf([...web, ofChart])).not.toContain("DB_HOST of");
+    const withHost = app("web", reads("prod-db-pguser-shop", "host", "DB_HOST"));
+    expect(scenarioOf([...withHost, ofChart])).not.toContain("DB_HOST of");
   });
 });
 
@@ -221,6 +222,39 @@ describe("a Secret from which a store's server takes its password", () => {
     expect(callsOf(app("web", imports("s3-keys")), server("db", "postgres:17", imports("s3-keys")))).toEqual(
       [],
     );
+  });
+});
+
+describe("settings that the input lacks", () => {
+  const store = (name: string, image = "postgres:17") => server(name, image, {});
+  const withAddress = (name: string, variableName: string) => app(name, reads("sealed", "url", variableName));
+
+  it("lead to the only store of the namespace that fits the variable", () => {
+    const callsWith = (name: string) =>
+      callsOf(withAddress("web", name), store("main"), store("queue", "redis:8"));
+    expect(["DATABASE_URL", "PGHOST", "REDIS_URL"].flatMap(callsWith)).toEqual([
+      "web>main",
+      "web>main",
+      "web>queue",
+    ]);
+    expect(["MONGO_DB_URL", "DB_PASSWORD", "API_URL"].flatMap(callsWith)).toEqual([]);
+    expect(scenarioOf([...withAddress("web", "DATABASE_URL"), ...store("main")])).not.toContain(
+      "DATABASE_URL of",
+    );
+  });
+
+  it("lead to neither of two databases, and not to that of another application", () => {
+    const web = withAddress("web", "DATABASE_URL");
+    expect(callsOf(web, store("blue"), store("green", "mysql:9"))).toEqual([]);
+    expect(callsOf(web, app("wiki"), store("wiki-db"))).toEqual([]);
+    expect(callsOf(web, store("web-db"), app("wiki"), store("wiki-db"))).toEqual(["web>web-db"]);
+  });
+
+  it("lead to the database of their application, if no other workload can be its client", () => {
+    const core = app("id-core", ...mounts("config", "sealed"));
+    expect(callsOf(core, app("id-front"), store("id-db"))).toEqual(["id-core>id-db"]);
+    expect(callsOf(core, app("id-front", imports("front")), store("id-db"))).toEqual([]);
+    expect(callsOf(core, store("id-typesense", "typesense:30"), store("main"))).toEqual([]);
   });
 });
 

@@ -48,7 +48,7 @@ describe("a database in the namespace of an entry Service", () => {
     expect(suspected(shop, site("blog", SEALED), store("db"))).toEqual(["blog db"]);
     const reading = (name: string) =>
       withContainer({ env: [{ name, valueFrom: { secretKeyRef: { name: "keys", key: "value" } } }] });
-    expect(suspected(shop, site("blog", reading("DATABASE_URL")), store("db"))).toEqual(["blog db"]);
+    expect(suspected(shop, site("blog", reading("DB_PASSWORD")), store("db"))).toEqual(["blog db"]);
     for (const name of ["REDIS_URL", "API_TOKEN"])
       expect(suspected(shop, site("blog", reading(name)), store("db"))).toEqual([]);
   });

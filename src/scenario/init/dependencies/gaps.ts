@@ -10,7 +10,7 @@ import { managedBy } from "../../../kube/rules/workload-kinds.ts";
 import { anySign } from "../../applications/signs.ts";
 import { addressesIn, isComment } from "../../evidence/addresses.ts";
 import type { InferredCalls } from "../../evidence/infer-calls.ts";
-import { isApplication, isDataStore, STORE_WORD } from "../../evidence/roles.ts";
+import { isApplication, isDataStore, STORE_VARIABLE } from "../../evidence/roles.ts";
 import { nameOf, type ServiceGraph } from "../../evidence/service-graph.ts";
 
 /** Returns one Service of each application that is not exposed, and that no other Service is configured to call. */
@@ -79,10 +79,6 @@ export function unknownStores(graph: ServiceGraph, described: readonly Setting[]
   });
 }
 
-const STORE_VARIABLE = new RegExp(
-  `(?:^|_)(?:${STORE_WORD})_?(?:host(?:name)?|addr(?:ess)?|ur[il]|dsn|endpoint|(?:bootstrap_)?servers?|brokers?|connection_?string)$`,
-  "i",
-);
 const STORE_SCHEME = anySign(({ addresses }) => addresses?.schemes);
 const STORE_URL = new RegExp(
   String.raw`\b${STORE_SCHEME}(?:\+\w+)?://(?:[^\s/@]*@)?[a-z0-9][\w.-]*(?:[:/,;?"'\s]|$)(?![^\s/]*@)`,
