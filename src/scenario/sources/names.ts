@@ -11,7 +11,8 @@ const STAGE =
   "prod(?:uction)?|prd|live|stag(?:e|ing)|stg|pre-?prod|dev(?:el(?:opment)?)?|qa|uat|integration|sandbox";
 const STAGE_WORD = new RegExp(`(?:^|[-_.])(${STAGE})(?:$|[-_.])`, "i");
 /** `test` alone is too often the name of an environment. */
-const TEST_FOLDER = /(?:^|\/)(?:tests|e2e|fixtures|starters|__snapshots__|test\/(?:data|integration))(?=\/)/;
+const TEST_FOLDER =
+  /(?:^|\/)(?:tests|e2e|fixtures|(?:vcr_)?cassettes|starters|__(?:snapshots|fixtures|mocks|tests)__|test\/(?:data|integration|resources))(?=\/)/;
 const TEST_FILE = /^(?:run[-_])?(?:tests?|e2e)[-_.]|(?:[_.]tests?|[-_.]e2e)\.\w+$/i;
 const VALUES_FILE = /^values[-_.](.+)\.ya?ml$|^(.+)[-_.]values\.ya?ml$/i;
 
