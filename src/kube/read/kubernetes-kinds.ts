@@ -65,6 +65,9 @@ export const KUBERNETES_KINDS: readonly CustomKinds[] = [
   ...rows({ "velero.io": "*" }, { isAboutBackups: true }),
   ...gap(kyvernoEffect, { "kyverno.io": "ClusterPolicy Policy" }),
   ...gap(gatekeeperEffect, { "constraints.gatekeeper.sh": "*" }),
+  ...gap(admissionPolicyEffect, {
+    "admissionregistration.k8s.io": "ValidatingAdmissionPolicy ValidatingAdmissionPolicyBinding",
+  }),
   // These stand for what a copy lacks. Only the copies of earlier releases have a MissingSource.
   ...gap(copiedGapsEffect, {
     "seatrial.dev": "CopiedGaps",
@@ -144,6 +147,7 @@ export const KUBERNETES_KINDS: readonly CustomKinds[] = [
   }),
   ...harmless("it only configures monitoring", {
     "datadoghq.com": "DatadogMonitor DatadogDashboard DatadogSLO DatadogMetric",
+    "apiserver.config.k8s.io": "TracingConfiguration",
     "sloth.slok.dev": "*",
     "pyrra.dev": "*",
     "monitoring.googleapis.com": "PodMonitoring ClusterPodMonitoring Rules ClusterRules",
@@ -195,6 +199,17 @@ function copiedGapsEffect({ value }: Field): string | undefined {
 }
 
 const ADMITS_ALL = "every pod is admitted as it is written";
+
+/** No controller writes the objects of these API groups when it replaces a pod. */
+const SETUP_GROUP = /^(?:apiextensions|apiregistration|admissionregistration|rbac\.authorization)\.k8s\.io$/;
+
+function admissionPolicyEffect({ value }: Field): string | undefined {
+  const groups = ["matchConstraints", "matchResources"]
+    .flatMap((key) => listAt(value, "spec", key, "resourceRules"))
+    .flatMap((rule) => listAt(rule, "apiGroups"));
+  const isAboutSetup = groups.length > 0 && groups.every((group) => SETUP_GROUP.test(String(group)));
+  return isAboutSetup ? undefined : ADMITS_ALL;
+}
 
 /** https://kyverno.io/docs/policy-types/cluster-policy/validate/: the default action only reports. */
 function kyvernoEffect(policy: Field): string | undefined {

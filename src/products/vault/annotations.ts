@@ -4,6 +4,12 @@ import { GAP, HARMLESS } from "../../kube/read/common-reasons.ts";
 import type { FieldClasses } from "../../kube/read/field-classes.ts";
 
 const VAULT = "vault.hashicorp.com/";
+const DIGIT = "(0|1|2|3|4|5|6|7|8|9)";
+/** The agent requests 250m and 64Mi by default. */
+const SMALL_REQUESTS = [
+  `cpu=((|2(0|1|2|3|4)|(|1)${DIGIT})${DIGIT}|250)m`,
+  `mem=((|1|2|3|4|5)${DIGIT}|6(0|1|2|3|4))Mi`,
+];
 
 export const ANNOTATION_CLASSES: FieldClasses = {
   // signs.ts reads them.
@@ -24,6 +30,9 @@ export const ANNOTATION_CLASSES: FieldClasses = {
       `${VAULT}agent-(image|init-first|pre-populate-only|enable-quit)`,
     ],
     "it only lets the agent answer some requests itself": [`${VAULT}agent-cache-*`],
+    "the agent requests no more than it does by default": SMALL_REQUESTS.map(
+      (request) => `${VAULT}agent-requests-${request}`,
+    ),
     "it only limits the agent, and reserves nothing": [`${VAULT}agent-limits-*`],
   },
   gaps: {

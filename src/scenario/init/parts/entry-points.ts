@@ -59,8 +59,9 @@ export function entryPointsPart({
   // Without a load balancer that checks the nodes, a Local Service would lose the requests of zones that have no pod.
   const hasLocal = all.some(({ service }) => service.type !== "ClusterIP" && service.routing?.externalLocal);
   const isServedByCloud = provider !== undefined && all.some(({ unknownRoutes }) => unknownRoutes.length > 0);
-  const unknownProxy: Guess[] =
-    isRouted && !isServedByCloud && ingress === undefined ? [{ text: NO_PROXY, field: FIELD }] : [];
+  const hasOpenShiftRoute = (configuration?.resources("route.openshift.io", "Route") ?? []).length > 0;
+  const lacksProxy = ingress === undefined && (hasOpenShiftRoute || (isRouted && !isServedByCloud));
+  const unknownProxy: Guess[] = lacksProxy ? [{ text: NO_PROXY, field: FIELD }] : [];
   // The compiler adds the announced addresses and the ingress controller, which a guessed load balancer would replace.
   const isAnnounced =
     !own.omitsFacts && configuration !== undefined && hasAnnouncer({ objects, configuration });
