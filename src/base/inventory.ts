@@ -15,7 +15,7 @@ import type { Omission } from "./problem.ts";
 
 export interface Inventory {
   readonly simulated: SimulatedParts;
-  /** Everything that is not simulated. The gaps that hold data come first, and then the order is that of {@link STANDINGS}. */
+  /** Everything that is not simulated. Stores come first. The order of the others is that of {@link STANDINGS}, and then of {@link GAP_CATEGORIES}. */
   readonly entries: readonly InventoryEntry[];
 }
 
@@ -51,16 +51,38 @@ export interface SimulatedStore {
 
 /**
  * - `deciding`: a gap that can reach an objective. It turns a PASS into a WARN.
+ * - `assumed`: a store that the manifests do not show, or settings that may name one. It is assumed never to fail, and the label stays.
  * - `accepted`: a gap that the user has accepted by its {@link gapName}.
  * - `tried`: work that could take the capacity of a replacement. The challenge simulates its worse reading.
  * - `offPath`: a gap that can reach no objective.
  * - `harmless`: no gap. It cannot change a result, for the reason that its entry gives.
  */
-export const STANDINGS = ["deciding", "accepted", "tried", "offPath", "harmless"] as const;
+export const STANDINGS = ["deciding", "assumed", "accepted", "tried", "offPath", "harmless"] as const;
 export type Standing = (typeof STANDINGS)[number];
 
+/**
+ * What a gap can hide, the most important first.
+ *
+ * - `database`: a store that can be an application's main one.
+ * - `settings`: a Secret or a ConfigMap that may name such a store.
+ * - `otherStore`: a cache, a broker, an index or the like.
+ * - `proxy`: a proxy or an entry point, through which many Services may be reached.
+ * - `pods`: a source, or an object that creates pods.
+ */
+export const GAP_CATEGORIES = [
+  "database",
+  "settings",
+  "otherStore",
+  "proxy",
+  "pods",
+  "object",
+  "field",
+] as const;
+export type GapCategory = (typeof GAP_CATEGORIES)[number];
+
 export interface InventoryEntry {
-  readonly part: "source" | "object" | "field";
+  /** The subject of an `address` is a workload, and its key is the setting that leads to a store outside the manifests. */
+  readonly part: "source" | "object" | "field" | "address";
   /** `kind/namespace/name` with the kind in lower case, the path of a file or folder, or `cluster`. */
   readonly subject: string;
   /** The kind as it is written in the manifest. */
@@ -73,6 +95,10 @@ export interface InventoryEntry {
   /** For a gap: one way to settle it, in the imperative and without a full stop. */
   readonly remedy?: string;
   readonly holdsData?: true;
+  /** A harmless entry has none. */
+  readonly category?: GapCategory;
+  /** The product of a store, if its subject is a chart or a workload. */
+  readonly product?: string;
   /** A harmless entry stands for all with its kind or key and its reason. This is their number, if there are several. */
   readonly count?: number;
   /** The name of the file, without its folder. It is absent if no file describes the subject. */
@@ -102,17 +128,44 @@ export function inventoryEntries(omissions: readonly Omission[]): InventoryEntry
 }
 
 export function inInventoryOrder(entries: readonly InventoryEntry[]): InventoryEntry[] {
-  const rankOf = ({ standing, holdsData }: InventoryEntry): number =>
-    STANDINGS.indexOf(standing) - (holdsData ? STANDINGS.length : 0);
-  return entries.toSorted((a, b) => rankOf(a) - rankOf(b));
+  const storeRank = (entry: InventoryEntry): number =>
+    categoryRank(isAboutStore(entry) ? entry.category : "field");
+  return entries.toSorted(
+    (a, b) =>
+      storeRank(a) - storeRank(b) ||
+      STANDINGS.indexOf(a.standing) - STANDINGS.indexOf(b.standing) ||
+      categoryRank(a.category) - categoryRank(b.category),
+  );
+}
+
+/** Whether the gap is a store, or may name one. */
+export function isAboutStore({ holdsData, category }: InventoryEntry): boolean {
+  return holdsData === true || category === "settings";
+}
+
+export function categoryRank(category: GapCategory = "object"): number {
+  return GAP_CATEGORIES.indexOf(category);
+}
+
+export function categoryOf({ category, holdsData, key, type }: Omission): GapCategory {
+  if (category !== undefined) return category;
+  if (holdsData) return "database";
+  if (type === "source") return "pods";
+  if (key !== undefined) return "field";
+  return type === "workload" ? "pods" : "object";
+}
+
+function partOf({ type, key, holdsData }: Omission): InventoryEntry["part"] {
+  if (type === "source") return "source";
+  if (key === undefined) return "object";
+  return holdsData ? "address" : "field";
 }
 
 function entryOf(omission: Omission): InventoryEntry {
-  const { type, subject, kind, key, message, remedy, holdsData, affectsVerdict, file, line } = omission;
+  const { subject, kind, key, message, remedy, holdsData, product, affectsVerdict, file, line } = omission;
   const standing = affectsVerdict ? "deciding" : (omission.standing ?? "harmless");
-  const wholePart = type === "source" ? "source" : "object";
   return {
-    part: key === undefined ? wholePart : "field",
+    part: partOf(omission),
     subject,
     ...(kind !== undefined && { kind }),
     ...(key !== undefined && { key }),
@@ -120,6 +173,8 @@ function entryOf(omission: Omission): InventoryEntry {
     reason: message,
     ...(remedy !== undefined && standing !== "harmless" && { remedy }),
     ...(holdsData && { holdsData }),
+    ...(standing !== "harmless" && { category: categoryOf(omission) }),
+    ...(product !== undefined && { product }),
     ...(file !== "" && { file: file.replace(/^.*[/\\]/, "") }),
     ...(line !== undefined && { line }),
   };

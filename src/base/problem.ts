@@ -3,7 +3,7 @@
  * standard error, the reason of a verdict and the list of what a check has not covered all derive from that value.
  * `kube/read/problems.ts` collects and formats problems.
  */
-import type { Standing } from "./inventory.ts";
+import type { GapCategory, Standing } from "./inventory.ts";
 import type { WarningKind } from "./warnings.ts";
 
 export type Severity = "error" | "warning";
@@ -130,6 +130,12 @@ export interface Omission extends ProblemFacts {
   readonly remedy?: string;
   /** Set for an object that is probably a store. */
   readonly holdsData?: true;
+  /** Without it, the category follows from the other facts. */
+  readonly category?: GapCategory;
+  /** The product of a store that is missing. */
+  readonly product?: string;
+  /** The name of the chart, if the subject stands for one of which nothing is rendered. */
+  readonly absentChart?: string;
   /** The workloads that a Service selects. */
   readonly backends?: readonly string[];
   /** Set for a chart's values that are named after production, if nothing else that was rendered from the chart is. */

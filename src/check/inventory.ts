@@ -73,7 +73,7 @@ export function mergedInventory(
 function harmlessEntries({ name, inventory }: EnvironmentInventory): InventoryEntry[] {
   return inventory.entries
     .filter(({ standing }) => standing !== "harmless")
-    .map(({ remedy: _remedy, holdsData: _holdsData, ...entry }) => ({
+    .map(({ remedy: _remedy, holdsData: _holdsData, category: _category, ...entry }) => ({
       ...entry,
       standing: "harmless",
       reason: `in ${name}, which is not production, ${entry.reason}`,

@@ -4,18 +4,21 @@
  *     Simulated: 17 Services and CloudNativePG, on 9 guessed nodes in 3 zones.
  *     Missing: MariaDB shop/orders; 2 HelmReleases; 4 gaps that cannot reach an objective.
  *
- * `Missing` names what holds data, and then the gaps that decide the label. It counts the others by their standing, so that a
+ * `Missing` names the stores, the databases first, and then the gaps that decide the label. It counts the others by their standing, so that a
  * reader can tell a gap that matters from one that does not. A harmless entry is not missing.
  */
 
+import { present } from "../base/assert.ts";
 import {
   type Inventory,
   type InventoryEntry,
+  isAboutStore,
   type SimulatedNodes,
   type SimulatedParts,
   STANDINGS,
   type Standing,
 } from "../base/inventory.ts";
+import { parseSubject } from "../base/metrics/subject.ts";
 import { counted } from "../base/text-table.ts";
 import { listText, nameText } from "../base/words.ts";
 
@@ -43,6 +46,7 @@ const NAMED_GAPS_MAX = 2;
 
 const TITLES: Readonly<Record<Standing, string>> = {
   deciding: "Missing, and can change the result",
+  assumed: "Missing, and assumed never to fail",
   accepted: "Missing, and accepted",
   tried: "Missing, and simulated as the worse case",
   offPath: "Missing, but cannot reach an objective",
@@ -52,6 +56,7 @@ const TITLES: Readonly<Record<Standing, string>> = {
 /** Each follows a number of gaps. */
 const QUALIFIERS: Readonly<Record<GapStanding, string>> = {
   deciding: "that can change the result",
+  assumed: "assumed never to fail",
   accepted: "that you accepted",
   tried: "whose worse case was simulated",
   offPath: "that cannot reach an objective",
@@ -139,13 +144,16 @@ export function contentsText({ services, workloads, arrivals, stores }: Simulate
 function missingText(entries: readonly InventoryEntry[]): string {
   const gaps = entries.filter(({ standing }) => standing !== "harmless");
   if (gaps.length === 0) return "nothing";
-  const stores = gaps.filter(({ holdsData }) => holdsData).slice(0, NAMED_STORES_MAX);
-  const deciding = gaps.filter((gap) => gap.standing === "deciding" && !stores.includes(gap));
+  const stores = [...Map.groupBy(gaps.filter(isAboutStore), storeIdentityOf).values()].slice(
+    0,
+    NAMED_STORES_MAX,
+  );
+  const deciding = gaps.filter((gap) => gap.standing === "deciding" && !stores.flat().includes(gap));
   const groups = [...Map.groupBy(deciding, likenessOf).values()].slice(
     0,
     Math.max(1, NAMED_GAPS_MAX - stores.length),
   );
-  const named = new Set([...stores, ...groups.flat()]);
+  const named = new Set([...stores, ...groups].flat());
   const others = gaps.filter((gap) => !named.has(gap));
   return [...stores.map(storeText), ...groups.map(groupText), ...countTexts(others)].join("; ");
 }
@@ -155,8 +163,26 @@ function likenessOf({ key, kind, subject }: InventoryEntry): string {
   return key ?? kind ?? subject;
 }
 
-function storeText(store: InventoryEntry): string {
-  return store.standing === "accepted" ? `${gapText(store)} (accepted)` : gapText(store);
+/** The workloads that are configured with one product probably share its server. */
+function storeIdentityOf(store: InventoryEntry): unknown {
+  if (store.part === "address") return store.product ?? store.category;
+  return store.category === "settings" ? store.category : store;
+}
+
+function storeText(group: readonly InventoryEntry[]): string {
+  const store = present(group[0], "a group has an entry");
+  const more = group.length > 1 ? ` and ${group.length - 1} more` : "";
+  if (store.category === "settings") return `${gapText(store)}${more}, which may name a database`;
+  if (store.part === "address")
+    return `${outsideStoreText(store)} (${store.key} of ${parseSubject(store.subject).name}${more})`;
+  const isAccepted = store.standing === "accepted";
+  if (store.product !== undefined)
+    return `${store.product} (${gapText(store)}${isAccepted ? ", accepted" : ""})`;
+  return isAccepted ? `${gapText(store)} (accepted)` : gapText(store);
+}
+
+function outsideStoreText({ product, category }: InventoryEntry): string {
+  return `${product ?? (category === "database" ? "a database" : "a store")} outside the manifests`;
 }
 
 function groupText(group: readonly InventoryEntry[]): string {

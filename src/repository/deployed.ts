@@ -3,6 +3,7 @@
 import type { Omission, OmissionType } from "../base/problem.ts";
 import { isDeepEqual, isMapping } from "../base/units/plain-data.ts";
 import { isMeshObject } from "../kube/api/meshes.ts";
+import { deployedChartOf } from "../kube/read/deployed-chart.ts";
 import { Field } from "../kube/read/field.ts";
 import { omissionAt, omittedPath } from "../kube/read/omissions.ts";
 import { Problems } from "../kube/read/problems.ts";
@@ -40,7 +41,7 @@ export function deployedBy(
     ...releases.flatMap(gapsOf),
     ...blocked
       .filter((deployer) => releases.includes(deployer.parent) || blockedAround.includes(deployer))
-      .map(({ document, reason }) => uncheckedDeployer(document, reason)),
+      .map(({ document, reason }) => unrenderedDeployer(document, reason)),
   ];
   return { documents: distinct, gaps, replaced };
 }
@@ -67,10 +68,15 @@ export function blockedInto(releases: readonly Release[], blocked: readonly Bloc
 
 function gapsOf({ failure, gaps, deployer, source }: Release): readonly Omission[] {
   if (failure === undefined) return gaps;
-  if (deployer !== undefined) return [uncheckedDeployer(deployer.document, failure)];
+  if (deployer !== undefined) return [unrenderedDeployer(deployer.document, failure)];
   const values = source.kind === "chart" ? source.values.findLast((item) => item.type === "file") : undefined;
   const entry = omittedPath(sourceFolder(source), failure);
   return [values === undefined ? entry : { ...entry, subject: `${entry.subject} with ${values.file}` }];
+}
+
+function unrenderedDeployer(document: YamlDocument, reason: string): Omission {
+  const absentChart = deployedChartOf(document.data);
+  return { ...uncheckedDeployer(document, reason), ...(absentChart !== undefined && { absentChart }) };
 }
 
 /** As in a cluster, an object that is applied twice has its last definition. */

@@ -1,6 +1,6 @@
 import type { Signs } from "../../scenario/applications/signs.ts";
 
 export const SIGNS: Signs = {
-  store: { kind: "database", images: ["cassandra", "scylla"], ports: [9042] },
+  store: { kind: "database", title: "Cassandra", images: ["cassandra", "scylla"], ports: [9042] },
   profiles: [{ name: "cassandra", words: ["cassandra"] }],
 };

@@ -1,7 +1,11 @@
 import type { Signs } from "../../scenario/applications/signs.ts";
 
 export const SIGNS: Signs = {
-  store: { kind: "database", images: ["elasticsearch", "opensearch"] },
+  store: {
+    kind: "database",
+    title: "Elasticsearch",
+    images: ["elasticsearch", "opensearch"],
+  },
   addresses: { variables: ["elasticsearch"] },
   dashboards: ["kibana", "opensearch-dashboards"],
   profiles: [

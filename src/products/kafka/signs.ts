@@ -1,7 +1,7 @@
 import type { Signs } from "../../scenario/applications/signs.ts";
 
 export const SIGNS: Signs = {
-  store: { kind: "database", images: ["kafka"], ports: [9092] },
+  store: { kind: "database", title: "Kafka", images: ["kafka"], ports: [9092] },
   addresses: { variables: ["kafka"] },
   dashboards: ["kafka-ui", "kafdrop", "akhq"],
   profiles: [{ name: "kafka", words: ["kafka", "confluent"] }],

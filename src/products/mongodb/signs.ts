@@ -3,6 +3,7 @@ import type { Signs } from "../../scenario/applications/signs.ts";
 export const SIGNS: Signs = {
   store: {
     kind: "database",
+    title: "MongoDB",
     isGeneralPurpose: true,
     images: ["mongo", "mongodb"],
     ports: [27_017],

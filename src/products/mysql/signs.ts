@@ -3,6 +3,7 @@ import type { Signs } from "../../scenario/applications/signs.ts";
 export const SIGNS: Signs = {
   store: {
     kind: "database",
+    title: "MySQL or MariaDB",
     isGeneralPurpose: true,
     images: ["mysql", "mariadb", "percona"],
     ports: [3306],

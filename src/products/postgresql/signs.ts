@@ -3,6 +3,7 @@ import type { Signs } from "../../scenario/applications/signs.ts";
 export const SIGNS: Signs = {
   store: {
     kind: "database",
+    title: "PostgreSQL",
     isGeneralPurpose: true,
     images: ["postgres", "postgresql", "postgis", "pgvector", "timescaledb"],
     ports: [5432],

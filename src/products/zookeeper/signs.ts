@@ -1,6 +1,6 @@
 import type { Signs } from "../../scenario/applications/signs.ts";
 
 export const SIGNS: Signs = {
-  store: { kind: "database", images: ["zookeeper"], ports: [2181] },
+  store: { kind: "database", title: "ZooKeeper", images: ["zookeeper"], ports: [2181] },
   profiles: [{ name: "zookeeper", words: ["zookeeper"], role: "coordinator" }],
 };

@@ -115,7 +115,8 @@ export class ChartStage {
       const chart = await this.#load(dependency, files).catch((error: unknown) => {
         if (!(error instanceof RenderFailure)) throw error;
         const file = files.get("Chart.yaml")?.origin ?? "";
-        const gap = { ...omittedPath(posix.join(posix.dirname(file), "charts", name), error.message), file };
+        const folderOfCopy = posix.join(posix.dirname(file), "charts", name);
+        const gap = { ...omittedPath(folderOfCopy, error.message), file, absentChart: name };
         for (const prefix of namesOf(name)) this.missing.set(`${prefix}/${MARKER}`, gap);
         return placeholder(name, versionOf(dependency));
       });

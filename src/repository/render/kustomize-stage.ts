@@ -166,7 +166,8 @@ export class KustomizeStage {
         const unapplied = unappliedFields(entry, OF_HELM_CHARTS, "helmCharts");
         if (unapplied !== undefined) this.gaps.push(omittedPath(own.file, unapplied));
       } catch (error) {
-        this.#leaveOut(`the chart ${textAt(entry, "name")}`, error, own);
+        const absentChart = textAt(entry, "name");
+        this.#leaveOut(`the chart ${absentChart}`, error, own, { key: `chart ${absentChart}`, absentChart });
       }
     }
     return documents;
@@ -183,7 +184,7 @@ export class KustomizeStage {
         return [this.#withCopies(entry, OF_KUSTOMIZATION[key], place)];
       } catch (error) {
         if (!changesEarlier) this.#missingData.add(subject);
-        return this.#leaveOut(subject, error, place.own);
+        return this.#leaveOut(subject, error, place.own, { key: `${key} ${textAt(entry, "name")}` });
       }
     });
   }
@@ -268,9 +269,15 @@ export class KustomizeStage {
     return name;
   }
 
-  #leaveOut(what: string, error: unknown, { file }: Kustomization): [] {
+  /** The rest of the kustomization is rendered, so `part` says what is missing of it. */
+  #leaveOut(
+    what: string,
+    error: unknown,
+    { file }: Kustomization,
+    part: Pick<Omission, "key" | "absentChart"> = {},
+  ): [] {
     if (!(error instanceof RenderFailure)) throw error;
-    this.gaps.push(omittedPath(file, `${what} is left out: ${error.message}`));
+    this.gaps.push({ ...omittedPath(file, `${what} is left out: ${error.message}`), ...part });
     return [];
   }
 }

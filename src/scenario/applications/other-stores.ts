@@ -3,9 +3,23 @@ import type { Signs } from "./signs.ts";
 
 export const OTHER_STORES: readonly Signs[] = [
   { store: { kind: "cache", images: ["keydb", "dragonfly"] } },
-  { store: { kind: "cache", images: ["memcached"], ports: [11_211], hasIndependentReplicas: true } },
   {
-    store: { kind: "database", isGeneralPurpose: true, images: ["mssql"], ports: [1433] },
+    store: {
+      kind: "cache",
+      title: "Memcached",
+      images: ["memcached"],
+      ports: [11_211],
+      hasIndependentReplicas: true,
+    },
+  },
+  {
+    store: {
+      kind: "database",
+      title: "SQL Server",
+      isGeneralPurpose: true,
+      images: ["mssql"],
+      ports: [1433],
+    },
     addresses: { schemes: ["sqlserver"] },
   },
   { store: { kind: "database", isGeneralPurpose: true, images: ["db", "database", "oracle"] } },

@@ -47,6 +47,8 @@ export type DataStoreKind = "database" | "cache" | "other";
 
 export interface StoreSigns {
   readonly kind: DataStoreKind;
+  /** The name of the product. The signs that stand for several products have none. */
+  readonly title?: string;
   /** The names of its images, without registry and tag. They also match as a word of a longer name, or before a version. */
   readonly images: readonly string[];
   /** The default ports that show it even in an image of another name. */

@@ -6,7 +6,7 @@
  * but only `--strict` counts it.
  */
 
-import { type Inventory, inventoryEntries } from "../../base/inventory.ts";
+import { categoryOf, categoryRank, type Inventory, inventoryEntries } from "../../base/inventory.ts";
 import { namePattern } from "../../base/name-pattern.ts";
 import { newOmission, type Omission, type Problem, unmodelledAmong } from "../../base/problem.ts";
 import type { WarningKind } from "../../base/warnings.ts";
@@ -16,6 +16,7 @@ import type { CompiledInput } from "../evidence/compiled-input.ts";
 import type { Objective } from "../objectives.ts";
 import type { FoundGaps } from "./copied-gaps.ts";
 import { OriginalGaps } from "./original-gaps.ts";
+import { hiddenStoresIn, withoutDescribedStores } from "./outside-stores.ts";
 import { pathOf } from "./path.ts";
 import { simulatedParts } from "./simulated.ts";
 import { UnreadInput } from "./unread.ts";
@@ -23,7 +24,7 @@ import { CLUSTER, type UnreadPart } from "./unread-part.ts";
 
 export interface Account {
   readonly inventory: Inventory;
-  /** The problems that turn a PASS into a WARN. Those about data come first. */
+  /** The problems that turn a PASS into a WARN. Those that can hide most come first. */
   readonly unmodelled: readonly Problem[];
   /** What the readers have left out, each with its standing. */
   readonly reported: readonly Omission[];
@@ -72,12 +73,15 @@ export function accountFor(
       .silentOmissions()
       .map((omission) => ({ ...omission, reaches: omission.affectsVerdict ? [CLUSTER] : [] })),
   );
-  const unreported = [...inManifests, ...original.remaining().map(decider)];
+  const hiddenStores = decide(hiddenStoresIn(input, reported));
+  const unreported = withoutDescribedStores(
+    [...inManifests, ...hiddenStores, ...original.remaining().map(decider)],
+    input,
+  );
   for (const warning of warningsOf(unreported)) problems.add(warning);
 
-  const holdsData = ({ omissions = [] }: Problem): number =>
-    Number(omissions.some((omission) => omission.holdsData));
-  const unmodelled = unmodelledAmong(problems.list()).sort((a, b) => holdsData(b) - holdsData(a));
+  const rankOf = ({ omissions: [gap] = [] }: Problem): number => categoryRank(gap && categoryOf(gap));
+  const unmodelled = unmodelledAmong(problems.list()).sort((a, b) => rankOf(a) - rankOf(b));
   // The verdict names the first problem, so the inventory starts with the same gap.
   const first = unmodelled.flatMap(({ omissions = [] }) => omissions);
   return {

@@ -10,6 +10,7 @@
  * `{subject: statefulset/shop/db, key: example.com/fenced, reaches: [statefulset/shop/db], file: db.yaml, line: 7, …}`.
  */
 
+import { GAP_CATEGORIES } from "../../base/inventory.ts";
 import { newOmission, type Omission } from "../../base/problem.ts";
 import { isDeepEqual, mappingAt } from "../../base/units/plain-data.ts";
 import type { Field } from "../../kube/read/field.ts";
@@ -105,7 +106,8 @@ function entryOf(gap: Gap): Mapping {
   const { subject, kind, type, key, message, remedy, standing, holdsData, topic, reaches, file, line } = gap;
   const place = file === "" || file === "-" ? {} : { file: file.replace(/^.*[/\\]/, ""), line };
   const facts = { subject, kind, type, key, reason: message, remedy, standing, holdsData, topic };
-  const members = Object.entries({ ...facts, reaches: reaches?.toSorted(), ...place });
+  const { category, product } = gap;
+  const members = Object.entries({ ...facts, category, product, reaches: reaches?.toSorted(), ...place });
   return Object.fromEntries(members.filter(([, value]) => value !== undefined));
 }
 
@@ -132,10 +134,10 @@ function readIdentity(entry: Field): GapIdentity {
 }
 
 function readGap(entry: Field): Gap {
-  const [kind, remedy, topic, file] = ["kind", "remedy", "topic", "file"].map((key) =>
+  const [kind, remedy, topic, product, file] = ["kind", "remedy", "topic", "product", "file"].map((key) =>
     entry.at(key).optionalString(),
   );
-  const [standing, reaches] = [entry.at("standing"), entry.at("reaches")];
+  const [standing, category, reaches] = [entry.at("standing"), entry.at("category"), entry.at("reaches")];
   const line = file === undefined ? entry.line() : entry.at("line").optionalInteger({ min: 0 });
   const omission = newOmission({
     ...readIdentity(entry),
@@ -144,8 +146,10 @@ function readGap(entry: Field): Gap {
     ...(remedy !== undefined && { remedy }),
     ...(topic !== undefined && { topic }),
     ...(entry.at("holdsData").booleanOr(false) && { holdsData: true }),
+    ...(category.present && { category: category.oneOf(GAP_CATEGORIES) }),
+    ...(product !== undefined && { product }),
     affectsVerdict: !standing.present,
-    ...(standing.present && { standing: standing.oneOf(["accepted", "tried", "offPath"]) }),
+    ...(standing.present && { standing: standing.oneOf(["assumed", "accepted", "tried", "offPath"]) }),
     file: file ?? entry.file,
     ...(line !== undefined && { line }),
   });

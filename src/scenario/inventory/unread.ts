@@ -5,6 +5,7 @@
 
 import type { Omission } from "../../base/problem.ts";
 import { textAt } from "../../base/units/plain-data.ts";
+import { deployedChartOf } from "../../kube/read/deployed-chart.ts";
 import type { Field } from "../../kube/read/field.ts";
 import { harmlessPart, identityOf, omissionAt } from "../../kube/read/omissions.ts";
 import { nearestField } from "../../kube/read/setting-lines.ts";
@@ -12,6 +13,7 @@ import { controllerOf } from "../../kube/rules/snapshot/controllers.ts";
 import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.ts";
 import type { WrittenObjects } from "../compile/objects.ts";
 import type { CompiledInput } from "../evidence/compiled-input.ts";
+import { factsOfChart, factsOfKind } from "./categories.ts";
 import { type UnreadField, unreadFieldsOf } from "./fields.ts";
 import type { Need } from "./path.ts";
 import { type PlaceFinder, placeFinder } from "./places.ts";
@@ -69,9 +71,14 @@ export class UnreadInput {
   /** Adds the reach and a remedy to what a reader has left out. */
   completed(omission: Omission): UnreadPart {
     const { type, subject, key } = omission;
-    const reach = type === "source" ? { reaches: [CLUSTER] } : this.#reachOf(subject);
-    const remedy = REMEDIES[key === undefined ? (reach.holdsData ? "store" : type) : "field"];
-    return { remedy, ...omission, ...reach };
+    if (type === "source") {
+      const chart = omission.absentChart ?? deployedChartOf(this.manifestOf(subject)?.value);
+      return { remedy: REMEDIES.source, ...omission, ...factsOfChart(chart), reaches: [CLUSTER] };
+    }
+    const { reaches, holdsData } = this.#reachOf(subject);
+    if (key !== undefined) return { remedy: REMEDIES.field, ...omission, reaches };
+    const facts = factsOfKind(omission.kind ?? "", holdsData === true);
+    return { remedy: REMEDIES[holdsData ? "store" : type], ...omission, ...facts, reaches };
   }
 
   /** Whether the challenge can try the pods that the object asks for. */

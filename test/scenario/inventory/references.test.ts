@@ -57,7 +57,7 @@ describe("a setting", () => {
       "Deployment/web": withContainer(variable("URL", "redis://u:s3cret@eu-west-1a.example.com")),
     };
     const { entries, problems } = compiledShop({ patches });
-    expect(entries[0]).toMatchObject({ key: "URL", standing: "deciding" });
+    expect(entries).toContainEqual(expect.objectContaining({ key: "URL", standing: "deciding" }));
     expect(JSON.stringify([entries, problems.list()])).not.toContain("s3cret");
   });
 });

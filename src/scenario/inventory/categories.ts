@@ -1,0 +1,36 @@
+/** Estimates from its name what a chart or a kind that is not simulated can hide. That decides the order of the gaps. */
+
+import type { Omission } from "../../base/problem.ts";
+import type { StoreSigns } from "../applications/signs.ts";
+import { storeNamedIn, storeOfChart } from "../applications/store-products.ts";
+
+type GapFacts = Pick<Omission, "holdsData" | "category" | "product">;
+
+const PROXY_KIND =
+  /(?<!Egress)(?:Proxy|Gateway)|Ingress|Route$|LoadBalancer|Virtual(?:Service|Server)|Tunnel/;
+const PROXY_CHART =
+  /ingress|gateway|traefik|haproxy|envoy|contour|kong|apisix|metallb|load-balancer|cloudflared/;
+
+export function factsOfChart(chart: string | undefined): GapFacts {
+  if (chart === undefined) return {};
+  const store = storeOfChart(chart);
+  if (store !== undefined) return factsOfStore(store);
+  return PROXY_CHART.test(chart) ? { category: "proxy" } : {};
+}
+
+/** A kind shows its product itself, so the facts do not repeat that. */
+export function factsOfKind(kind: string, holdsData: boolean): GapFacts {
+  if (!holdsData) return PROXY_KIND.test(kind) ? { category: "proxy" } : {};
+  const store = storeNamedIn(kind.replace(/(?:Cluster|Instance|Server|Replication|Failover)$/, ""));
+  const isOther = store === undefined ? /Cache|ReplicationGroup/.test(kind) : !store.isGeneralPurpose;
+  return { holdsData, ...(isOther && { category: "otherStore" }) };
+}
+
+/** A store of an unknown product counts as a database. */
+export function factsOfStore(store: StoreSigns | undefined): GapFacts {
+  return {
+    holdsData: true,
+    category: store === undefined || store.isGeneralPurpose ? "database" : "otherStore",
+    ...(store?.title !== undefined && { product: store.title }),
+  };
+}
