@@ -19,6 +19,7 @@ import { REQUIREMENTS } from "../../outages/types.ts";
 import type { Objective } from "../../scenario/objectives.ts";
 import { isMissed } from "../judgement/judge.ts";
 import type { VersionResults } from "../version-results.ts";
+import { internalMissesIn } from "./internal-misses.ts";
 import { isOnEveryRun, missesIn } from "./misses.ts";
 import type { SubjectMiss } from "./risks.ts";
 import { resultsOfRun, type TrialSimulator, type TrialUse, withOnlyTurn } from "./trial-simulator.ts";
@@ -86,7 +87,8 @@ export class OwnRunBaselines {
   /** Returns the misses of a trial that the own runs do not have. */
   async newMisses(turn: FailureModel, results: VersionResults): Promise<SubjectMiss[]> {
     const ownRuns = await this.#ownRunsOf(turn);
-    return missesIn(results, turn.name).filter((miss) => this.#isOpen(miss, ownRuns));
+    const misses = missesIn(results, turn.name).filter((miss) => this.#isOpen(miss, ownRuns));
+    return misses.length > 0 ? misses : this.#newInternalMisses(turn, results);
   }
 
   /** Returns what the first own runs of a failure show to be missed, whatever the further runs are. */
@@ -107,6 +109,19 @@ export class OwnRunBaselines {
   /** From now on, these count as missed for every subject and failure, so that nothing is searched for them. */
   exclude(missed: readonly ObjectiveOrRequirements[]): void {
     this.#excluded = missed;
+  }
+
+  /** Such a miss can only warn, so it adds nothing to a FAIL, or to the same outage in an own run of any failure. */
+  async #newInternalMisses(turn: FailureModel, results: VersionResults): Promise<SubjectMiss[]> {
+    const { purpose, isOnlyForObjectives } = this.#options;
+    if (purpose === "plan" || isOnlyForObjectives || this.#excluded.length > 0) return [];
+    const misses = internalMissesIn(results, turn.name);
+    if (misses.length === 0) return [];
+    const harmed = new Set<string>();
+    for (const other of new Set([turn, ...turnsOf(this.#original.compiled.model)]))
+      for (const ownRun of (await this.#ownRunsOf(other)).results)
+        for (const { of } of internalMissesIn(ownRun, other.name)) harmed.add(of);
+    return misses.filter(({ of }) => !harmed.has(of));
   }
 
   #isOpen(bound: RequiredBound, { missedKeys }: EvaluatedOwnRuns): boolean {

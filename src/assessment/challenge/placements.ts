@@ -115,13 +115,14 @@ export function challengePlacements(
   });
 }
 
-/** Returns only the risks, without fixes, which takes fewer simulations. Throws `ChallengeStopped` if it is interrupted. */
+/** Returns only the risks to objectives, without fixes, which takes fewer simulations. Throws `ChallengeStopped` if it is interrupted. */
 export async function findRisks(
   files: OpenedScenario,
   version: Version,
   options: ChallengeOptions,
 ): Promise<readonly Risk[]> {
-  return (await searchPlacements(files, version, options, "misses")).findings.risks;
+  const search = await searchPlacements(files, version, { ...options, isOnlyForObjectives: true }, "misses");
+  return search.findings.risks;
 }
 
 /** `use` says what the caller reads of the runs on new clusters. Throws `ChallengeStopped` if it is interrupted. */

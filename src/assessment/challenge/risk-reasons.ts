@@ -72,8 +72,11 @@ export function findingsUnder(findings: PlacementFindings, failure: string): Pla
   };
 }
 
-function atRiskReason(risk: Risk, { objective }: SubjectMiss): Reason {
-  return { kind: "atRisk", of: risk.of, placement: placementOf(risk), ...(objective && { objective }) };
+function atRiskReason(risk: Risk, { of, objective, harm }: SubjectMiss): Reason {
+  const reason = { kind: "atRisk", of: risk.of, placement: placementOf(risk) } as const;
+  return harm?.isInternal
+    ? { kind: "internalHarm", of, reason }
+    : { ...reason, ...(objective && { objective }) };
 }
 
 function isUnder(finding: { readonly failure: string }, failure: string | null | undefined): boolean {

@@ -27,7 +27,7 @@ export interface SubjectMiss {
   readonly needsHistory?: true;
   /** Set if each own run of a state has it, which decides even an objective on the mean. */
   readonly isInEachRun?: true;
-  /** Set if an own run of a state does not miss the objective, but has this other reason against a PASS. */
+  /** Set if the run does not miss the objective, but has this other reason against a PASS. */
   readonly harm?: StateHarm;
 }
 
@@ -81,6 +81,8 @@ export const STATE_HARMS = [
 export interface StateHarm {
   readonly kind: (typeof STATE_HARMS)[number];
   readonly condition?: ConditionName;
+  /** Set if it harms an internal Service whose users are unknown. The objective of the miss is then only the yardstick. */
+  readonly isInternal?: true;
 }
 
 export interface RiskState extends ClusterState {

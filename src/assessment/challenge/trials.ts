@@ -22,10 +22,11 @@ import type { VersionResults } from "../version-results.ts";
 import { OwnRunBaselines } from "./baselines.ts";
 import { isFatal } from "./exposures.ts";
 import type { AimedFailure } from "./failure-families.ts";
+import { internalMissesIn } from "./internal-misses.ts";
 import { missesIn } from "./misses.ts";
 import { PlacedVersions } from "./placed-versions.ts";
 import type { SubjectMiss } from "./risks.ts";
-import type { SuspectPlacement } from "./search.ts";
+import type { PlacementTrial, SuspectPlacement } from "./search.ts";
 import type { SearchProgress } from "./search-progress.ts";
 import { restTimesOf } from "./trial-length.ts";
 import {
@@ -44,6 +45,8 @@ export interface TrialOptions extends RunnerOptions {
   readonly known?: (replication: number) => CompactRun | undefined;
   /** Takes no shortcut: it makes every run in full and finds every shortage, even if nothing reads it. Tests compare the two. */
   readonly unoptimised?: boolean;
+  /** Set if the long outage of an internal Service is no miss (internal-misses.ts). */
+  readonly isOnlyForObjectives?: boolean;
   /** What is read of the own runs, if that is more than a search for placements reads. */
   readonly ownRunUse?: TrialUse;
   /** Records the runs that can be shown, so that a report can replay the one that decides. */
@@ -110,14 +113,15 @@ export class FailureTrials {
     return trial;
   }
 
-  /** Whether `seatrial run` misses an objective with these fields. */
+  /** Whether `seatrial run` repeats the kind of the trial's misses with these fields. */
   async fails(
     files: OpenedScenario,
     fields: ScenarioFields,
-    { turn, scope }: AimedFailure,
+    { failure: { turn, scope }, misses }: Pick<PlacementTrial, "failure" | "misses">,
   ): Promise<boolean> {
     const results = await this.witnessed(files, fields, scope === undefined ? turn : undefined);
-    return missesIn(results, turn.name).length > 0;
+    const isInternal = misses.some(({ harm }) => harm?.isInternal);
+    return (isInternal ? internalMissesIn : missesIn)(results, turn.name).length > 0;
   }
 
   /** Simulates a witness. `turn` is the failure to inject, unless the fields state one. */

@@ -61,7 +61,7 @@ async function firstWitnessed(
 ): Promise<WitnessedTrial | undefined> {
   for (const { trial, culprit } of blames) {
     const fields = witnessFields(files, trial, trials, trial.misses);
-    if (await trials.fails(files, fields, trial.failure)) return { trial, culprit, fields };
+    if (await trials.fails(files, fields, trial)) return { trial, culprit, fields };
   }
   return undefined;
 }

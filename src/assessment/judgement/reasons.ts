@@ -237,7 +237,7 @@ interface ReasonDetails {
   obstacle: { readonly condition: ConditionName; readonly isMinor?: true };
   unchallenged: UnchallengedCause;
   /** `reason` is the one that a Service with users would have. */
-  internalHarm: { readonly reason: InternalHarm };
+  internalHarm: { readonly reason: InternalHarm | Reason<"atRisk"> };
 }
 
 /** The harms to a Service or its workloads that count only as far as somebody needs it. */

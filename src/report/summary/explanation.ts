@@ -87,8 +87,9 @@ function explainTopic(sources: FactSources, judgement: Judgement, { reason, obje
   if (statusOf(judgement) === "pass") return NONE;
   if (reason === undefined)
     return judgement.result === "none" ? harmExplanation({ harm: "requests" }, sources) : NONE;
-  if (reason.kind === "atRisk") {
-    const risk = risksIn(sources).find((one) => one.of === reason.of);
+  const underlying = reason.kind === "internalHarm" ? reason.reason : reason;
+  if (underlying.kind === "atRisk") {
+    const risk = risksIn(sources).find((one) => one.of === underlying.of);
     return risk ? riskSteps(risk, sources) : NONE;
   }
   if (reason.kind === "doubt")

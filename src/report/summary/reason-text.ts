@@ -163,7 +163,8 @@ function clauseOf(reason: Reason): string | Sentence {
       return "Some input was not simulated";
     case "internalHarm": {
       const harm = reasonFact({ ...reason.reason, ...(reason.failure && { failure: reason.failure }) });
-      return nameFirst(`${harm} The input does not show who needs it`);
+      const text = `${harm} The input does not show who needs it`;
+      return reason.reason.kind === "atRisk" ? text : nameFirst(text);
     }
     default:
       return unreachable(reason);
