@@ -8,7 +8,8 @@ import type { CompiledInput } from "../../evidence/compiled-input.ts";
 import { serviceRolesOf } from "../../importance/service-roles.ts";
 import type { ObjectiveInput, ScenarioSpec } from "../../schema/scenario.ts";
 import type { ClusterFacts } from "../facts.ts";
-import type { Contribution, Guess } from "../part.ts";
+import { type Contribution, combined, type Guess } from "../part.ts";
+import { workerRequirementsPart } from "./worker-requirements.ts";
 
 export interface ObjectiveSubjects {
   readonly services: readonly string[];
@@ -23,27 +24,30 @@ const RPO_TEXT = "objective that the stores lose no acknowledged write";
 const BOUND_FIELD = "objectives[].atMost";
 
 /**
- * As placeholders, the bounds can give a PASS, and every answer says that it rests on them until they are edited. Without a
- * Service to name, the RTO applies to whatever the user gives traffic later.
+ * As placeholders, the bounds can give a PASS, and every answer says that it rests on them until they are edited. Without
+ * subjects, as for a table of services, the RTO applies to every Service.
  */
-export function objectivePart({
-  survivable,
-  objectiveSubjects = { services: [], stores: [] },
-}: Pick<ClusterFacts, "survivable" | "objectiveSubjects">): Contribution {
-  const { services, stores } = objectiveSubjects;
+export function objectivePart(
+  facts: Pick<ClusterFacts, "objects" | "survivable" | "objectiveSubjects">,
+): Contribution {
+  const { services = ["*"], stores = [] } = facts.objectiveSubjects ?? {};
+  const bounds =
+    services.length + stores.length === 0 ? {} : boundsPart({ services, stores }, facts.survivable);
+  return services.length === 0 ? combined([bounds, workerRequirementsPart(facts)]) : bounds;
+}
+
+function boundsPart(
+  { services, stores }: ObjectiveSubjects,
+  survivable: ClusterFacts["survivable"],
+): Contribution {
   const under = survivable?.map(({ failureClass }) => failureClass);
-  const objectives = [
-    ...(services.length === 0 ? [RTO] : services.map((of) => ({ ...RTO, of }))),
-    ...stores.map((of) => ({ ...RPO, of })),
-  ];
+  const objectives = [...services.map((of) => ({ ...RTO, of })), ...stores.map((of) => ({ ...RPO, of }))];
+  const rtoGuess: Guess = { text: RTO_TEXT, field: BOUND_FIELD, placeholder: RTO.atMost };
   const rpoGuess: Guess = { text: RPO_TEXT, field: BOUND_FIELD, placeholder: RPO.atMost };
   return {
     spec: { objectives: objectives.map((objective) => ({ ...objective, ...(under && { under }) })) },
     comments: { objectives: "REPLACE: an assumption; write your own SLOs" },
-    assumptions: [
-      { text: RTO_TEXT, field: BOUND_FIELD, placeholder: RTO.atMost },
-      ...(stores.length === 0 ? [] : [rpoGuess]),
-    ],
+    assumptions: [...(services.length === 0 ? [] : [rtoGuess]), ...(stores.length === 0 ? [] : [rpoGuess])],
   };
 }
 
