@@ -12,12 +12,13 @@ import type { Summary } from "../summary/types.ts";
 export function scopeSentences(
   recovery: RecoveryTable,
   failures: readonly FailureOutcome[],
-  { rankings, placements, explanation, incident, verdict }: Summary,
+  { rankings, placements, explanation, incident, verdict, inventory }: Summary,
 ): string[] {
   const [only] = failures.length === 1 ? failures : [];
   return [
     explanation.decides === undefined ? horizonText(failures) : "",
     only ? incident || `This is${whenText(only)}.` : "",
+    verdict.status === "fail" ? "" : onlyZoneText(recovery, inventory),
     stepsText(failures),
     rankings.length > 0 ? `With ${recovery.policy}.` : "",
     recovery.sharedFailures ? sharedText(recovery) : "",
@@ -25,6 +26,15 @@ export function scopeSentences(
     triedText(verdict.status === "fail" ? { states: placements?.states } : { ...placements }),
     ...selectionSentences(recovery),
   ];
+}
+
+/** A result for every node of a single zone must not be taken for one about the zone. */
+function onlyZoneText({ failures }: RecoveryTable, inventory: Summary["inventory"]): string {
+  if (inventory?.simulated.zones !== 1 || failureCount(failures) < 2) return "";
+  const hasClass = (wanted: FailureOutcome["class"]): boolean =>
+    failures.some((outcome) => outcome.class === wanted);
+  if (!hasClass("anyNode") || hasClass("anyCentre") || hasClass("anySite")) return "";
+  return `All nodes are in one ${inventory.simulated.zoneTerm}. Its loss would take everything down, and was not tried.`;
 }
 
 /** Says under which failures etcd loses its quorum, and which need an operator. */
