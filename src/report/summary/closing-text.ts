@@ -13,9 +13,12 @@ export function assumedSentences(summary: Summary, max?: number): string[] {
   const omitted = choice
     ? []
     : unmodelledSentences(outsideInventory(unmodelledIn(summary), summary)).slice(0, 1);
+  // The sentence about the placeholders names one, but only counts several.
+  const placeholders = new Set(assumptions.flatMap(({ text, isPlaceholder }) => (isPlaceholder ? text : [])));
+  const unnamed = assumptions.filter(({ isPlaceholder }) => !isPlaceholder || placeholders.size > 1);
   return [
     ...placeholderSentences(assumptions),
-    max === 0 ? "" : assumptionsText(summary, max),
+    max === 0 ? "" : assumptionsText({ assumptions: unnamed }, max),
     ...omitted.filter((text) => !opening.sentences.includes(text)),
   ].filter((text) => text !== "");
 }
