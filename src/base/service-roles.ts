@@ -4,6 +4,8 @@ export interface ServiceRoles {
   /** The Services that users call, such as `service/shop/web`. The most important comes first. */
   readonly entry: readonly string[];
   readonly internal: readonly InternalService[];
+  /** The workloads without traffic that no user needs, such as one that makes backups. */
+  readonly auxiliaryWorkers?: readonly string[];
 }
 
 /** A Service that is no entry Service, and that has traffic only because `workload.defaultTraffic` gives it to all. */

@@ -54,6 +54,8 @@ export interface TrialFacts {
   /** The Services that users call, such as `service/shop/web`. The most important comes first. */
   readonly entryServices: readonly string[];
   readonly internalServices?: readonly InternalService[];
+  /** The workloads without traffic that no user needs. */
+  readonly auxiliaryWorkers?: readonly string[];
   /** The applications that serve by a quorum or through a primary. */
   readonly applications?: readonly string[];
   /** The data stores that may lose writes. */
@@ -128,7 +130,7 @@ export interface FailureFacts {
 
 export function trialFactsOf(compiled: ModelWithEvidence & Pick<ScenarioModel, "serviceRoles">): TrialFacts {
   const { model } = compiled;
-  const { entry = [], internal = [] } = compiled.serviceRoles ?? {};
+  const { entry = [], internal = [], auxiliaryWorkers } = compiled.serviceRoles ?? {};
   const waysBack = waysBackIn(model);
   const runbookTimes = runbookTimesIn(model);
   const unfencedReturns = unfencedReturnsIn(model);
@@ -142,6 +144,7 @@ export function trialFactsOf(compiled: ModelWithEvidence & Pick<ScenarioModel, "
     graceUs: Math.max(...gracePeriodsOf(model)),
     entryServices: entry,
     ...(internal.length > 0 && { internalServices: internal }),
+    ...(auxiliaryWorkers && { auxiliaryWorkers }),
     applications: storeRulesOf(model).map(({ name }) => name),
     caches: cachesOf(model),
     hasFixedNodes: model.clusters === undefined && model.autoscaling?.nodes === undefined,

@@ -13,6 +13,7 @@ import { adviceFor } from "../remedies/list/list.ts";
 import { locationText } from "./causes.ts";
 import { inCluster } from "./condition-sentences.ts";
 import { causeText, chainText } from "./phrases/roots.ts";
+import { whenText } from "./summary/objective-text.ts";
 
 /** A bad state with its cause. The texts are full sentences, or "". */
 export interface ExplainedState {
@@ -141,7 +142,8 @@ function failureSentence(diagnosis: StateDiagnosis): string {
   if (endUs !== null) return `It happens without any failure too, but then ends at ${durationText(endUs)}.`;
   if (withoutFailures === undefined) {
     if (!isCaused || impliesFailure(row)) return "";
-    return `It does not happen without ${failures.length === 1 ? `failure ${failures[0]}` : "the failures"}.`;
+    if (failures.length !== 1) return "It happens only with the failures.";
+    return `It happens only${whenText({ failure: failures[0] })}.`;
   }
   const isMilder = row.unit === "pods" && !isAboutRollout(row) && withoutFailures.amount < row.amount;
   return `It happens without any failure too${isMilder ? `, to ${countText(withoutFailures.amount, "pod")}` : ""}.`;

@@ -124,6 +124,39 @@ describe("a FAIL", () => {
 
 describe("a WARN", () => {
   const risky = { ...WARNED, atRisk: true } as const;
+  const ofWeb = { ...PASSED, of: "service/shop/web", stated: { of: "service/shop/web" }, reached: "51s" };
+  const internal = {
+    kind: "internalHarm",
+    of: "service/shop/sync",
+    reason: { kind: "lastingOutage", about: "requests", of: "service/shop/sync" },
+  } as const;
+
+  it("about an internal Service opens with what users see", () => {
+    expect(verdict("warn", [internal], [ofWeb]).opening.sentences[0]).toBe(
+      "shop/web meets its objective (51s), but an internal Service does not recover.",
+    );
+  });
+
+  it("is about a gap rather than an internal Service", () => {
+    expect(verdict("warn", [{ kind: "unmodelled" }, internal], [ofWeb]).topic.reason?.kind).toBe(
+      "unmodelled",
+    );
+  });
+
+  it("is about the missing source if no Service was simulated", () => {
+    const entries = [{ part: "source", standing: "deciding" }] as const;
+    const input = { ...INPUT, inventory: { simulated: { services: 0 }, entries } };
+    const { opening, topic } = verdict(
+      "warn",
+      [{ kind: "noRunningPod", of: WEB }, { kind: "unmodelled" }],
+      [],
+      { input },
+    );
+    expect([opening.sentences[0], topic.reason?.kind]).toEqual([
+      expect.stringContaining("No Service"),
+      "unmodelled",
+    ]);
+  });
 
   it.each<[string, "atRisk" | "unmeasured", Partly<ObjectiveResult>[]]>([
     ["The objective is met, but at risk.", "atRisk", [PASSED]],

@@ -4,6 +4,7 @@ import { present } from "../../src/base/assert.ts";
 import { NO_FILES, withTexts } from "../../src/kube/read/texts.ts";
 import { loadScenario } from "../../src/scenario/compile/compile.ts";
 import { hasAssumedObjectives } from "../../src/scenario/init/parts/objectives.ts";
+import { hasAssumedRequirements } from "../../src/scenario/init/parts/worker-requirements.ts";
 import { edited, init, service, workload } from "./init/fixtures.ts";
 
 interface Options {
@@ -228,7 +229,25 @@ it("a database gets an RPO objective although the Service of its replicas is aux
   expect(objectives).toEqual([`rto ${SUBJECT}web`, "rpo statefulset/default/pg"]);
 });
 
-it("an input without a Service keeps an objective for whatever gets traffic", () => {
-  const { roles, objectives } = open(init(app("worker").slice(0, 1)));
-  expect([roles.entry, objectives]).toEqual([[], ["rto *"]]);
+it("an input without a Service gets requirements instead of an RTO, which cannot be measured", () => {
+  const workers = [app("single"), app("several", { replicas: 3 })].flatMap((objects) => objects.slice(0, 1));
+  const { spec, objectives } = open(init(workers));
+  expect(objectives).toEqual([]);
+  expect(spec.requirements?.except).toEqual([
+    { of: "deployment/default/several", harms: ["pending", "unreplaced"] },
+  ]);
+  expect(hasAssumedRequirements(spec)).toBe(true);
+  expect(
+    hasAssumedRequirements({ ...spec, requirements: { ...spec.requirements, allowPending: ["*"] } }),
+  ).toBe(false);
+});
+
+it("a worker is auxiliary if it makes backups or is annotated so", () => {
+  const annotated = workload("Deployment", "report", 1);
+  const annotations = { "seatrial.dev/importance": "auxiliary" };
+  const workers = [app("mailer"), app("db-backup")].flatMap((objects) => objects.slice(0, 1));
+  const { roles } = open(
+    init([...app("web"), ...workers, { ...annotated, metadata: { name: "report", annotations } }]),
+  );
+  expect(roles.auxiliaryWorkers).toEqual(["deployment/default/db-backup", "deployment/default/report"]);
 });

@@ -3,7 +3,7 @@
  *
  * Such a Service has traffic only because `workload.defaultTraffic` gives it to all, so its outage need not be one for users.
  * - If the requests of a Service with an objective need it, that objective judges its outages.
- * - If the input shows it to be auxiliary, nothing that happens to it counts.
+ * - If the input shows it to be auxiliary, nothing that happens to it counts. Nor do the stuck pods of an auxiliary worker.
  * - Otherwise an address that is built into an image may lead to it. An outage within the longest RTO would do no harm even
  *   then. Any other harm gives a WARN of the lowest rank.
  *
@@ -23,10 +23,10 @@ import { REQUEST_METRICS, type Requirements } from "./requirements.ts";
 export function withInternalServices(
   reasons: readonly Reason[],
   applying: readonly Objective[],
-  { objectives, internalServices = [] }: Requirements,
+  { objectives, internalServices = [], auxiliaryWorkers = [] }: Requirements,
 ): readonly Reason[] {
   const onRequests = applying.filter(({ metric }) => REQUEST_METRICS.includes(metric));
-  if (onRequests.length === 0 || internalServices.length === 0) return reasons;
+  if (onRequests.length === 0) return reasons;
   const hasObjective = (subjects: readonly string[]): boolean =>
     objectives.some(
       (objective) => REQUEST_METRICS.includes(objective.metric) && boundsAny(objective, subjects),
@@ -35,6 +35,8 @@ export function withInternalServices(
     onRequests.some((objective) => boundsAny(objective, neededBy));
   return reasons.flatMap((reason): Reason[] => {
     if (harmKindOf(reason) === undefined && !isInternalHarm(reason)) return [reason];
+    if (auxiliaryWorkers.includes(reason.of) && harmKindOf(reason) === "state")
+      return objectives.some((objective) => boundsAny(objective, [reason.of])) ? [reason] : [];
     const services = internalServices.filter(
       ({ of, workloads }) => of === reason.of || workloads.includes(reason.of),
     );

@@ -13,6 +13,7 @@ export interface Requirements {
   readonly recovery?: RequiredRecovery | undefined;
   /** Less is required of these, unless they have an objective (internal-services.ts). */
   readonly internalServices?: readonly InternalService[];
+  readonly auxiliaryWorkers?: readonly string[];
 }
 
 /** The objectives on these metrics bound the outages of a Service. */
@@ -21,7 +22,11 @@ export const REQUEST_METRICS: readonly string[] = ["availability", "requestsLost
 /** `objectives` may contain duplicates, as they do if they are taken from verdicts. */
 export function requirementsOf(
   objectives: readonly Objective[],
-  { recovery, internalServices }: Pick<TrialFacts, "recovery" | "internalServices">,
+  {
+    recovery,
+    internalServices,
+    auxiliaryWorkers,
+  }: Pick<TrialFacts, "recovery" | "internalServices" | "auxiliaryWorkers">,
   areAssumed = false,
 ): Requirements {
   return {
@@ -29,6 +34,7 @@ export function requirementsOf(
     areAssumed,
     ...(recovery && { recovery }),
     ...(internalServices && { internalServices }),
+    ...(auxiliaryWorkers && { auxiliaryWorkers }),
   };
 }
 

@@ -90,7 +90,7 @@ export function decidingStep(reason: Reason, sources?: FactSources): string | un
         ? `Give ${name} an RTO objective.`
         : `Give ${name} an objective on its availability.`;
     case "noRunningPod":
-      return `Give ${name} a replica that survives this failure, or traffic and an RTO objective.`;
+      return `If ${name} must keep running, give it a replica that survives this failure. If not, annotate it with "${ANNOTATION_IMPORTANCE}: auxiliary".`;
     case "isolation":
       return `Enforce ${name} in the manifests or with another policy (--policy), or make it preferred.`;
     case "internalHarm":

@@ -8,6 +8,8 @@ import { failsRequirement } from "../../assessment/judgement/required-recovery.t
 import { requiresAnything } from "../../assessment/judgement/requirements.ts";
 import { statusOf, type VerdictStatus } from "../../assessment/label.ts";
 import { releasedKindOf } from "../../assessment/released-reasons.ts";
+import type { Inventory } from "../../base/inventory.ts";
+import { parseSubject } from "../../base/metrics/subject.ts";
 import { counted } from "../../base/text-table.ts";
 import { secondsText } from "../../base/units/duration-text.ts";
 import { nameText } from "../../base/words.ts";
@@ -63,6 +65,7 @@ interface ScenarioVerdict extends Pick<Summary, "verdict" | "opening" | "objecti
 type PolicyFacts = FactSources & { readonly facts: readonly RankedFact[] };
 
 const OPENING_SENTENCES = 2;
+const NO_SERVICE = "No Service was simulated, so the result says nothing about users.";
 
 export function scenarioVerdict(
   judgement: Judgement,
@@ -99,7 +102,12 @@ export function scenarioVerdict(
   };
   const unmodelled = unmodelledSentences(policies[0]?.input.unmodelled ?? []);
   const reasons = judgement.reasons.filter(({ kind }) => !SELF_EXPLAINED.includes(kind));
-  const reason = withLongestOutage(reasons, only?.recovery);
+  const gap = judgement.reasons.find(({ kind }) => kind === "unmodelled");
+  const lacksSource = gap !== undefined && lacksSourceOfServices(only?.input.inventory);
+  const isAboutSource = lacksSource && status === "warn";
+  // A gap on the path of an objective matters more than an internal Service does.
+  const isAboutGap = isAboutSource || (gap !== undefined && reasons[0]?.kind === "internalHarm");
+  const reason = isAboutGap ? undefined : withLongestOutage(reasons, only?.recovery);
   const why = reason ? explain(reason) : [];
   const assumed = simplificationsAmong(
     judgement.reasons.filter((one) => concernsAny(one, choice?.chosen ?? [])),
@@ -116,7 +124,7 @@ export function scenarioVerdict(
     // The choice is read first, and the next sentence says which other policy the FAIL is about.
     const failing = miss === undefined ? [] : [{ text: miss }];
     const verdict = verdictFrom(status, all.toSpliced(1, 0, ...failing, ...uncovered), objectives, warnings);
-    const deciding = reason ?? judgement.reasons[0];
+    const deciding = isAboutSource ? gap : (reason ?? judgement.reasons[0]);
     // A WARN must say what it is about, even if the verdict has no room for that.
     const texts = [
       ...(status === "warn" ? why.slice(0, 1).map(({ text }) => text) : []),
@@ -142,6 +150,8 @@ export function scenarioVerdict(
     ({ failure, isUncovered }) => !isUncovered && failure === (only.input.failure ?? failure),
   );
   const noun = only.recovery?.failures.some(({ isUncovered }) => isUncovered) ? "covered failure" : "failure";
+  if (isAboutSource)
+    return ordered({ text: NO_SERVICE }, ...unmodelled.slice(0, 1).map((text) => ({ text })));
   // If nothing was tested, the objectives have no result that could come first.
   if (only.facts[0]?.kind === "alreadyDown" && !failsOnRequests(reason))
     return ordered(...outcome.slice(0, 2), ...why);
@@ -149,7 +159,13 @@ export function scenarioVerdict(
     const missed = stated.filter(({ objective }) => objective.status === "fail" && !objective.untested);
     const first: Statement[] = failsRequirement(reason) ? [...why, ...missed] : missed;
     return ordered(
-      ...first.toSpliced(1, 0, ...countStatements(failures, noun), ...coldStartStatements(only, reason)),
+      ...first.toSpliced(
+        1,
+        0,
+        ...(lacksSource ? [{ text: NO_SERVICE }] : []),
+        ...countStatements(failures, noun),
+        ...coldStartStatements(only, reason),
+      ),
       ...lossStatements(only, missed[0]?.objective),
       ...outcome.slice(0, 1),
     );
@@ -170,6 +186,14 @@ export function scenarioVerdict(
   if (status === "warn") return ordered(met, ...why, ...others);
   if (failures.length === 0) return ordered(objectives.length === 1 ? (stated[0] ?? met) : met);
   return ordered(...(objectives.length === 1 && failures.length === 1 ? [] : [met]), ...stated.slice(0, 1));
+}
+
+/** Without any Service, the application is probably in a source that was not read. */
+function lacksSourceOfServices(inventory: Inventory | undefined): boolean {
+  return (
+    inventory?.simulated.services === 0 &&
+    inventory.entries.some(({ part, standing }) => part === "source" && standing === "deciding")
+  );
 }
 
 /** The sentence about too little capacity already stands for the pods that are Pending under that failure. */
@@ -277,12 +301,37 @@ export function metSentence(
     const part = passed > 0 && passed < objectives.length;
     return `${part ? `${passed} of ${objectives.length} objectives ${passed === 1 ? "is" : "are"} met and none is` : `No ${objectives.length > 0 ? "objective" : "requirement"} is`} missed, but not everything was tested.`;
   }
+  if (reason.kind === "internalHarm")
+    return `${usersClause(objectives) ?? met}, but an internal Service ${INTERNAL_HARMS[reason.reason.kind]}.`;
+  if (reason.kind === "noRunningPod")
+    return `${usersClause(objectives) ?? met}, but a workload without traffic stops.`;
   if (REASONS[reason.kind].isHarm)
     return `${met}, but there is harm that ${objectives.length === 1 ? "it does" : "they do"} not cover.`;
   const atRisk = objectives.filter((one) => one.atRisk).length;
   return atRisk > 0 && atRisk < objectives.length
     ? `${met}, but ${atRisk === 1 ? "one is" : `${atRisk} are`} at risk.`
     : `${met}, but at risk.`;
+}
+
+const INTERNAL_HARMS: Readonly<Record<Reason<"internalHarm">["reason"]["kind"], string>> = {
+  wasDown: "is down",
+  openOutage: "has not recovered",
+  overload: "is overloaded",
+  lastingOutage: "does not recover",
+  longOutage: "is down for longer",
+  uncoveredOutage: "has an outage",
+  badState: "has pods that need attention",
+  obstacle: "has pods that need attention",
+  atRisk: "is at risk",
+};
+
+/** For example `shop/web meets its objective (51s)`. The objective of the most important Service comes first. */
+function usersClause(objectives: readonly ObjectiveResult[]): string | undefined {
+  const first = objectives.find(
+    ({ metric, of, status, isInternal }) =>
+      metric === "rto" && status === "pass" && !isInternal && parseSubject(of).kind === "service",
+  );
+  return first && `${nameText(first.stated.of)} meets its objective (${first.reached})`;
 }
 
 /** A fact that explains the reason has more detail than the reason's own sentence. */

@@ -9,7 +9,7 @@
  * is auxiliary. The input shows no user of `sync`, but an address can be built into an image, so `sync` is neither.
  */
 
-import { withNamespace } from "../../base/metrics/subject.ts";
+import { parseSubject, withNamespace } from "../../base/metrics/subject.ts";
 import type { InternalService, ServiceRoles } from "../../base/service-roles.ts";
 import { sumOf } from "../../base/units/lists.ts";
 import type { Model } from "../../cluster/model/model.ts";
@@ -48,7 +48,9 @@ interface ServiceFacts extends RankedService {
 
 export function serviceRolesOf(input: CompiledInput): ServiceRoles {
   if (input.model.traffic.length === 0) return { entry: [], internal: [] };
-  const all = servicesIn(input);
+  const importance = importanceInputOf(input);
+  const evidence = new Evidence(importance);
+  const all = servicesIn(input, importance, evidence);
   const entry = byImportance(entryServicesIn(all), input);
   const withUsers = all.filter(
     (service) => entry.includes(service) || service.isListed || service.hasObjective,
@@ -69,7 +71,26 @@ export function serviceRolesOf(input: CompiledInput): ServiceRoles {
         ...(level === "auxiliary" && { isAuxiliary: true }),
       };
     });
-  return { entry: entry.map(({ of }) => of), internal };
+  const withTraffic = new Set(all.flatMap(({ workloads }) => workloads));
+  const auxiliaryWorkers = input.graph.running
+    .map(subjectOf)
+    .filter((workload) => !withTraffic.has(workload) && isAuxiliaryWorker(workload, importance, evidence));
+  return {
+    entry: entry.map(({ of }) => of),
+    internal,
+    ...(auxiliaryWorkers.length > 0 && { auxiliaryWorkers }),
+  };
+}
+
+/** A backup that is late harms no request. */
+const BACKUP_NAME = /(?:^|-)backups?$/;
+
+function isAuxiliaryWorker(worker: string, { fields }: ImportanceInput, evidence: Evidence): boolean {
+  const stated = statedFinder([], fields)([worker]);
+  if (stated !== undefined) return stated.level === "auxiliary";
+  if (evidence.servicesOf(worker).some((service) => evidence.callersOf(service).length > 0)) return false;
+  const { level } = evidence.ofWorker(worker);
+  return level === "auxiliary" || (level === "background" && BACKUP_NAME.test(parseSubject(worker).name));
 }
 
 function entryServicesIn(all: readonly ServiceFacts[]): ServiceFacts[] {
@@ -106,11 +127,9 @@ const TUNNEL_IMAGE = /(?:^|\/)cloudflared\b/;
 /** OpenShift's OAuth proxy lets in the users of the cluster itself. */
 const CLUSTER_LOGIN_IMAGE = /(?:^|\/)(?:ose-|origin-|openshift\/)oauth-proxy\b/;
 
-function servicesIn(input: CompiledInput): ServiceFacts[] {
+function servicesIn(input: CompiledInput, importance: ImportanceInput, evidence: Evidence): ServiceFacts[] {
   const { model, spec, objects } = input;
-  const importance = importanceInputOf(input);
   const { backends } = importance;
-  const evidence = new Evidence(importance);
   const statedFor = statedFinder([], importance.fields);
   const listed = (spec.workload?.traffic ?? []).flatMap(({ service }) =>
     service === undefined ? [] : `service/${withNamespace(service)}`,

@@ -84,3 +84,15 @@ describe("an auxiliary Service", () => {
     expect(kindsOf(AUXILIARY, [LASTING], 50, [RTO, { ...RTO, of: SYNC_PODS }])).toEqual(["lastingOutage"]);
   });
 });
+
+describe("an auxiliary worker", () => {
+  it.each([
+    [[RTO], "met"],
+    [[RTO, { metric: "fullCapacity", of: SYNC_PODS, atMost: 60 }], "warn"],
+  ])("may be left without a pod, unless it has an objective (%#)", (objectives, result) => {
+    const reasons: Reason[] = [{ kind: "noRunningPod", of: SYNC_PODS }, PENDING];
+    expect(judge({ verdicts: [], reasons }, { objectives, auxiliaryWorkers: [SYNC_PODS] }).result).toBe(
+      result,
+    );
+  });
+});
