@@ -1,11 +1,11 @@
 /** Decides which store the name of a variable or a Secret is about. */
 
 import type { WorkloadObject } from "../../kube/api/workloads.ts";
-import { ALL_SIGNS, type Signs } from "../applications/signs.ts";
+import type { Signs } from "../applications/signs.ts";
+import { productWords, STORES, wordsOf } from "../applications/store-products.ts";
 import { programOf } from "./roles.ts";
 
 const GENERAL_WORDS = ["db", "database", "datasource"];
-const STORES = ALL_SIGNS.filter(({ store }) => store !== undefined && store.kind !== "other");
 
 /** A product decides before a general word, so `MONGO_DB_URL` is not about PostgreSQL, although `DB_URL` can be. */
 export function isNamedFor(name: string, store: WorkloadObject): boolean {
@@ -39,18 +39,4 @@ function productsOf(store: WorkloadObject): Signs[] {
       productWords(product).some((word) => words.includes(word)) ||
       ports.some(({ containerPort }) => product.store?.ports?.includes(containerPort)),
   );
-}
-
-function productWords({ store, addresses }: Signs): string[] {
-  return [...(store?.images ?? []), ...(addresses?.variables ?? [])];
-}
-
-/** Splits `dbPassword`, `DB_PASSWORD` and `DBPASSWORD` alike. */
-function wordsOf(name: string): string[] {
-  return name
-    .replace(/(?<=[a-z])(?=[A-Z][a-z])/g, " ")
-    .toLowerCase()
-    .replace(/(?:host|pass|ur[il])(?:name|word)?(?![a-z])/g, " $&")
-    .split(/[^a-z0-9]+/)
-    .filter((word) => word !== "");
 }

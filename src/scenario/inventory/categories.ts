@@ -3,25 +3,28 @@
 import type { Omission } from "../../base/problem.ts";
 import type { StoreSigns } from "../applications/signs.ts";
 import { storeNamedIn, storeOfChart } from "../applications/store-products.ts";
+import { PROXY_PROGRAMS } from "../balancers/registry.ts";
 
 type GapFacts = Pick<Omission, "holdsData" | "category" | "product">;
 
 const PROXY_KIND =
   /(?<!Egress)(?:Proxy|Gateway)|Ingress|Route$|LoadBalancer|Virtual(?:Service|Server)|Tunnel/;
-const PROXY_CHART =
-  /ingress|gateway|traefik|haproxy|envoy|contour|kong|apisix|metallb|load-balancer|cloudflared/;
+const PROXY_CHART = /ingress|gateway|proxy$|load-balancer|cloudflared/;
 
 export function factsOfChart(chart: string | undefined): GapFacts {
   if (chart === undefined) return {};
   const store = storeOfChart(chart);
   if (store !== undefined) return factsOfStore(store);
-  return PROXY_CHART.test(chart) ? { category: "proxy" } : {};
+  const isProxy = PROXY_CHART.test(chart) || PROXY_PROGRAMS.some(({ imageName }) => imageName.test(chart));
+  return isProxy ? { category: "proxy" } : {};
 }
 
 /** A kind shows its product itself, so the facts do not repeat that. */
 export function factsOfKind(kind: string, holdsData: boolean): GapFacts {
   if (!holdsData) return PROXY_KIND.test(kind) ? { category: "proxy" } : {};
-  const store = storeNamedIn(kind.replace(/(?:Cluster|Instance|Server|Replication|Failover)$/, ""));
+  const store = storeNamedIn(
+    kind.replace(/(?:Cluster|Instance|Server|Replication|Failover)$/, "").toLowerCase(),
+  );
   const isOther = store === undefined ? /Cache|ReplicationGroup/.test(kind) : !store.isGeneralPurpose;
   return { holdsData, ...(isOther && { category: "otherStore" }) };
 }

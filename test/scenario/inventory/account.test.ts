@@ -95,6 +95,7 @@ describe("a gap", () => {
     expect(entries).toEqual([
       {
         part: "field",
+        category: "field",
         subject: "service/shop/web",
         kind: "Service",
         key: "example.io/made-up",

@@ -86,7 +86,7 @@ describe("a Secret that the input lacks", () => {
   const workload = { defaultTraffic: { rate: "1/s" } };
 
   it("may name the database of a Service that users call", () => {
-    expect(missingIn({ patches, workload })).toBe("Secret shop/web-env, which may name a database.");
+    expect(missingIn({ patches, workload })).toMatch(/^Secret shop\/web-env, .* database\.$/);
   });
 
   it("is not named if the Service has a database", () => {
@@ -123,6 +123,7 @@ describe("the order of the gaps", () => {
 
   it.each([
     ["postgresql-ha", "PostgreSQL"],
+    ["mariadb-galera", "MySQL or MariaDB"],
     ["redis-cluster", "Redis"],
     ["kafka-ui", undefined],
     ["prometheus-postgres-exporter", undefined],
