@@ -4,6 +4,7 @@ import { subjectOf } from "../kube/rules/workload-kinds.ts";
 import { shortestChains } from "../scenario/evidence/call-chains.ts";
 import type { CompiledInput } from "../scenario/evidence/compiled-input.ts";
 import { inferCalls, withEntries } from "../scenario/evidence/infer-calls.ts";
+import { isEntryOf, statesAllCalls } from "../scenario/evidence/listed-calls.ts";
 import type { DoubtReading, Simplification } from "./shared/definition.ts";
 import { type Dependency, fromDependencies } from "./shared/dependencies.ts";
 import { REQUESTS } from "./shared/metrics.ts";
@@ -27,8 +28,14 @@ export const SIMPLIFICATION: Simplification<UnlistedCall> = {
   help: {
     description: "Without `workload.calls`, no request needs another Service.",
     when: "A Service that `init` would list as called lost its pods.",
+    details: [
+      "`init` lists no call to a virus scanner, a mail relay or a search engine, because few requests usually need one. Such a call is a doubt until you list it, or delete the entries of `assumptions` with `field: workload.calls`.",
+    ],
   },
-  remedy: { field: "workload.calls", text: "list the calls, or write `[]`" },
+  remedy: {
+    field: "workload.calls",
+    text: "list the calls, or write `[]`, and delete any assumptions about this field",
+  },
   metrics: REQUESTS,
   warnings: { uncalledExternal: { about: "Nothing calls a server in `external`." } },
   ...fromDependencies(unlistedCalls),
@@ -43,13 +50,21 @@ export const SIMPLIFICATION: Simplification<UnlistedCall> = {
 
 /** A call that closes a cycle can be needed too, by the users of another workload. */
 function unlistedCalls({ spec, model, graph }: CompiledInput): UnlistedCall[] {
-  // A list of calls counts as complete, because its author may have deleted the optional ones.
-  if (spec.workload?.calls !== undefined) return [];
+  const listed = spec.workload?.calls;
+  if (listed !== undefined && statesAllCalls(spec)) return [];
   const requested = new Set(model.traffic.flatMap((traffic) => workloadsBehind(traffic, model)));
   const frontEnds = graph.running.filter((workload) => requested.has(subjectOf(workload)));
-  const { calls, cyclic } = inferCalls(graph, frontEnds);
+  const inferredCalls = inferCalls(graph, frontEnds);
+  // The author of a list may have deleted the optional calls, but `init` has never written those for a feature.
+  const { calls = [], cyclic = [] } = listed === undefined ? inferredCalls : {};
+  const forFeatures = inferredCalls.forFeatures.filter(
+    (call) => !listed?.some((entry) => isEntryOf(call, entry)),
+  );
   // A proxy's callback is no upstream, so it takes no share of the requests from the other calls.
-  const all = [...withEntries(calls), ...withEntries([...calls, ...cyclic]).slice(calls.length)];
+  const all = [
+    ...withEntries(calls),
+    ...withEntries([...calls, ...cyclic, ...forFeatures]).slice(calls.length),
+  ];
   const chains = (cyclic.length === 0 ? [] : frontEnds).map((frontEnd) => ({
     of: subjectOf(frontEnd),
     calls: shortestChains(all, [frontEnd], graph.backends).calls,

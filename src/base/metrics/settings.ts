@@ -99,6 +99,7 @@ export const SETTINGS = {
   delay: undefined,
   "check.service": undefined,
   "topology.routing": undefined,
+  "workload.calls": undefined,
   "load_balancing.cross_zone.enabled": undefined,
 } as const satisfies Record<string, FieldPlace | undefined>;
 
@@ -135,6 +136,11 @@ export function settingLinesOf(
 /** The key of a store's settings in the scenario, which is usually another file than its manifest. */
 export function storeKey(subject: string): string {
   return `store:${subject}`;
+}
+
+/** The key of an inferred call in the scenario. Without `caller`, it stands for all calls to the Service. */
+export function callKey(service: string, caller = "*"): string {
+  return `call:${caller}:${service}`;
 }
 
 /** Stands for the subject in the `storeKey` of one of a store's backups, or of its delayed replica. */

@@ -163,8 +163,8 @@ function withoutCredentials({ parsed, from }: OpenedScenario): ScenarioFields {
 
 function suggestedCalls({ objects, configuration, applications }: ClusterFacts): InferredCall[] {
   if (configuration === undefined) return [];
-  const { calls, cyclic } = inferCalls(serviceGraph(objects, configuration, applications));
-  return [...calls, ...cyclic];
+  const { calls, cyclic, forFeatures } = inferCalls(serviceGraph(objects, configuration, applications));
+  return [...calls, ...cyclic, ...forFeatures];
 }
 
 function initWaitsIn({ objects, configuration, applications }: ClusterFacts): InitWait[] {

@@ -41,6 +41,7 @@ import { lossCause } from "./facts/data.ts";
 import { expiryFacts, lateCapacityRemedy, missedRtoExpiry } from "./facts/expiry.ts";
 import { type FactSources, outcomeIn } from "./facts/fact.ts";
 import { neverScheduledFacts, stateFacts } from "./facts/states.ts";
+import { needSentence } from "./need-sentence.ts";
 import { decidingCauses } from "./prose.ts";
 import { isHarmed, isUnrecovered } from "./services.ts";
 import type { Explanation, ObjectiveResult, ServiceRow } from "./types.ts";
@@ -207,7 +208,7 @@ function outageExplanation(
   const outcome = outcomeIn(sources);
   const refusals = outcome ? refusalSentences(outcome) : [];
   const etcd = outcome?.noQuorum?.censored && isUnrecovered(service) ? quorumExplanation(sources) : undefined;
-  const needs = cause.via ? `${service.name} needs ${nameText(cause.via)}. ` : "";
+  const needs = cause.via ? `${needSentence(service, cause.via, input.settingLines)} ` : "";
   const [culprit = ""] = cause.objects;
   const damage = damageBehind(run, cause, service.of);
   if (damage !== undefined) {

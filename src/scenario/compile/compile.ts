@@ -27,6 +27,7 @@ import { type CompiledInput, compiledInputOf } from "../evidence/compiled-input.
 import { isEntryPointObject } from "../evidence/entry-point-timers.ts";
 import { Facts } from "../evidence/facts.ts";
 import { isKubeadmConfig } from "../evidence/kubeadm.ts";
+import { inferredCallLines } from "../evidence/listed-calls.ts";
 import { isAddressObject, leavesAddressesOpen } from "../evidence/service-addresses.ts";
 import { serviceRolesOf } from "../importance/service-roles.ts";
 import { accountFor } from "../inventory/account.ts";
@@ -286,6 +287,7 @@ function compileOnce(
   const accepted = acceptedIn(scenario);
   const compiledInput = compiledInputOf(model, unplaced.sources, problems.list());
   const evidence = detectEvidence(compiledInput);
+  Object.assign(settingLines, inferredCallLines(compiledInput, place));
   const { inventory, unmodelled, foundGaps } = accountFor(
     compiledInput,
     objectives,

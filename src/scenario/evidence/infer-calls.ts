@@ -24,6 +24,8 @@ export interface InferredCalls {
   readonly leftOut: readonly InferredCall[];
   /** Those of `leftOut` that are left out only because they would close a cycle. */
   readonly cyclic: readonly InferredCall[];
+  /** Those of `leftOut` that are left out only because the callee usually serves one feature, such as uploads. */
+  readonly forFeatures: readonly InferredCall[];
 }
 
 const MONITORING_WORD = anySign(({ monitoring }) => monitoring?.settingWords);
@@ -36,6 +38,9 @@ const CLEAR_TELEMETRY_KEY = new RegExp(`otel_|otlp|${MONITORING_WORD}`, "i");
 const PASSED_ON_KEY = /inject|cors|origin|redirect|external|public/i;
 /** The clients of a cache and of a feature flag server fall back to the source or to a default. */
 const FALLBACK_SERVICE = /memcached|flagd|unleash/;
+/** Virus scanners, mail relays and search engines. Elasticsearch is not among them, because it is often the main store. */
+const FEATURE_SERVER =
+  /(?<![a-z])(?:clamav|clamd|smtp|postfix|exim|mailhog|mailpit|maildev|mailcatcher|solr|meilisearch|typesense)(?![a-z])/;
 
 /** A reverse proxy passes each request to one of its upstreams. */
 const PROXY_IMAGE = imagesNamed([/caddy|openresty/, ...PROXY_PROGRAMS.map(({ imageName }) => imageName)]);
@@ -77,9 +82,23 @@ export function inferCalls(graph: ServiceGraph, frontEnds = exposedWorkloads(gra
       (needed === undefined ? soft : hard).push(call);
     }
   }
-  const kept = withoutCycles(hard, frontEnds, graph.backends);
-  const cyclic = hard.filter((call) => !kept.has(call));
-  return { calls: hard.filter((call) => kept.has(call)), leftOut: [...soft, ...cyclic], cyclic };
+  const forFeatures = hard.filter((call) => isForFeature(call, graph));
+  const needed = hard.filter((call) => !forFeatures.includes(call));
+  const kept = withoutCycles(needed, frontEnds, graph.backends);
+  const cyclic = needed.filter((call) => !kept.has(call));
+  const calls = needed.filter((call) => kept.has(call));
+  return { calls, leftOut: [...soft, ...cyclic, ...forFeatures], cyclic, forFeatures };
+}
+
+/** A proxy in front of such a server needs it, and so does another part of the same feature. */
+function isForFeature({ from, to }: InferredCall, { backends }: ServiceGraph): boolean {
+  const servesFeature = (workload: WorkloadObject): boolean =>
+    FEATURE_SERVER.test(`${programOf(workload)} ${workload.metadata.name}`);
+  return backends.get(to)?.some(servesFeature) === true && !servesFeature(from) && !isProxy(from);
+}
+
+function isProxy(workload: WorkloadObject): boolean {
+  return runs(workload, PROXY_IMAGE) || PROXY_NAME.test(workload.metadata.name);
 }
 
 function exposedWorkloads({ backends, clientsOf }: ServiceGraph): readonly WorkloadObject[] {
@@ -91,8 +110,7 @@ export function withEntries(calls: readonly InferredCall[]) {
   const byCaller = Map.groupBy(calls, ({ from }) => from);
   return calls.map((call) => {
     const { from, to } = call;
-    const isProxy = runs(from, PROXY_IMAGE) || PROXY_NAME.test(from.metadata.name);
-    const upstreams = isProxy ? (byCaller.get(from)?.length ?? 1) : 1;
+    const upstreams = isProxy(from) ? (byCaller.get(from)?.length ?? 1) : 1;
     const fraction = upstreams > 1 && { fraction: Math.ceil(100 / upstreams) / 100 };
     return { ...call, entry: { from: subjectOf(from), to: nameOf(to), ...fraction } };
   });

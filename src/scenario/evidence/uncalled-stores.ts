@@ -21,12 +21,12 @@ import { subjectOf } from "../../kube/rules/workload-kinds.ts";
 import { isDataStoreName } from "../applications/data-stores.ts";
 import { serviceRolesOf } from "../importance/service-roles.ts";
 import { isCallForbidden } from "../network-policies.ts";
-import type { ScenarioSpec } from "../schema/scenario.ts";
 import { addressesIn } from "./addresses.ts";
 import { shortestChains } from "./call-chains.ts";
 import type { CompiledInput } from "./compiled-input.ts";
 import { hasHiddenSettings } from "./hidden-settings.ts";
 import { inferCalls, TELEMETRY_KEY } from "./infer-calls.ts";
+import { statesAllCalls } from "./listed-calls.ts";
 import {
   isApplication,
   isConnectionPool,
@@ -94,13 +94,6 @@ function findSuspectedCalls(input: CompiledInput): SuspectedCall[] {
   return Array.from(distinct.values(), ([call]) => present(call, "a group has a call"));
 }
 
-/** The list that `init` has inferred is marked as an assumption, until the user has checked it and deleted the mark. */
-function statesAllCalls({ workload, assumptions = [] }: ScenarioSpec): boolean {
-  if (assumptions.some(({ accepts }) => accepts === "unlistedCall" || accepts === "uncalledStore"))
-    return true;
-  return workload?.calls !== undefined && !assumptions.some(({ field }) => field === "workload.calls");
-}
-
 /** An inferred call that is not listed is a doubt of its own, or the user has deleted it. */
 function knownCalls({ graph, model }: CompiledInput): Call[] {
   const workloads = new Map(graph.running.map((workload) => [subjectOf(workload), workload]));
@@ -109,10 +102,10 @@ function knownCalls({ graph, model }: CompiledInput): Call[] {
     const [from, to] = [workloads.get(call.from), services.get(`${call.namespace}/${call.service}`)];
     return from && to ? { from, to } : [];
   });
-  const { calls, cyclic, leftOut } = inferCalls(graph);
+  const { calls, cyclic, forFeatures, leftOut } = inferCalls(graph);
   // These explain why a store exists. Any other call that is left out may be the one that requests need.
   const forTelemetry = leftOut.filter(({ setting }) => TELEMETRY_KEY.test(setting.name));
-  return [...listed, ...calls, ...cyclic, ...forTelemetry];
+  return [...listed, ...calls, ...cyclic, ...forFeatures, ...forTelemetry];
 }
 
 /** Returns the main Service of each database, apart from those of the cluster, of monitoring and of other stores. */

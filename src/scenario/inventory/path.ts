@@ -23,6 +23,7 @@ import type { CompiledInput } from "../evidence/compiled-input.ts";
 import { hostReferencesIn } from "../evidence/host-references.ts";
 import { inferCalls } from "../evidence/infer-calls.ts";
 import { waitsIn } from "../evidence/init-waits.ts";
+import { statesAllCalls } from "../evidence/listed-calls.ts";
 import { suspectedStoreCalls } from "../evidence/uncalled-stores.ts";
 import type { Objective } from "../objectives.ts";
 import { membersIn } from "./leaves.ts";
@@ -92,6 +93,7 @@ function callNeeds(input: CompiledInput): Need[] {
   const { model, spec, graph, configuration } = input;
   // A list of calls counts as complete.
   const { calls = [], cyclic = [] } = spec.workload?.calls === undefined ? inferCalls(graph) : {};
+  const forFeatures = statesAllCalls(spec) ? [] : inferCalls(graph).forFeatures;
   return [
     ...[...graph.backends].flatMap(([service, workloads]) =>
       workloads.flatMap((workload): Need[] => [
@@ -100,9 +102,13 @@ function callNeeds(input: CompiledInput): Need[] {
       ]),
     ),
     ...(model.discovery?.calls ?? []).map((call): Need => [call.from, serviceSubject(call)]),
-    ...[...calls, ...cyclic, ...waitsIn(graph, configuration), ...suspectedStoreCalls(input)].map(
-      ({ from, to }): Need => [subjectOf(from), subjectOf(to)],
-    ),
+    ...[
+      ...calls,
+      ...cyclic,
+      ...forFeatures,
+      ...waitsIn(graph, configuration),
+      ...suspectedStoreCalls(input),
+    ].map(({ from, to }): Need => [subjectOf(from), subjectOf(to)]),
     ...(spec.workload?.calls === undefined ? hiddenStoreNeeds(input) : []),
     ...hostReferencesIn(input).flatMap(({ users, host }) =>
       host.kind === "pods"
