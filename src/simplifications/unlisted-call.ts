@@ -62,8 +62,8 @@ function unlistedCalls({ spec, model, graph }: CompiledInput): UnlistedCall[] {
   );
   // A proxy's callback is no upstream, so it takes no share of the requests from the other calls.
   const all = [
-    ...withEntries(calls),
-    ...withEntries([...calls, ...cyclic, ...forFeatures]).slice(calls.length),
+    ...withEntries(calls, graph),
+    ...withEntries([...calls, ...cyclic, ...forFeatures], graph).slice(calls.length),
   ];
   const chains = (cyclic.length === 0 ? [] : frontEnds).map((frontEnd) => ({
     of: subjectOf(frontEnd),

@@ -1,5 +1,6 @@
 /** Infers the calls between workloads from the Services that their containers are configured with. */
 
+import { present } from "../../base/assert.ts";
 import type { Service } from "../../kube/api/services.ts";
 import type { WorkloadObject } from "../../kube/api/workloads.ts";
 import type { Setting } from "../../kube/read/pod-configuration.ts";
@@ -45,6 +46,9 @@ const FEATURE_SERVER =
 /** A reverse proxy passes each request to one of its upstreams. */
 const PROXY_IMAGE = imagesNamed([/caddy|openresty/, ...PROXY_PROGRAMS.map(({ imageName }) => imageName)]);
 const PROXY_NAME = /(?:^|-)(?:proxy|gateway)$/;
+/** Such a program need not route, as an authenticating proxy shows. With this many backends, it is taken to choose among them. */
+const ROUTING_PROGRAM = /(?:^|[-_])(?:proxy|gateway|bungeecord)(?:[-_]|$)/;
+const ROUTED_BACKENDS_MIN = 3;
 
 interface NamedAddress extends Address {
   readonly setting: Setting;
@@ -106,14 +110,28 @@ function exposedWorkloads({ backends, clientsOf }: ServiceGraph): readonly Workl
 }
 
 /** Returns each call with its entry of `workload.calls`. */
-export function withEntries(calls: readonly InferredCall[]) {
+export function withEntries(calls: readonly InferredCall[], graph: ServiceGraph) {
   const byCaller = Map.groupBy(calls, ({ from }) => from);
   return calls.map((call) => {
     const { from, to } = call;
-    const upstreams = isProxy(from) ? (byCaller.get(from)?.length ?? 1) : 1;
-    const fraction = upstreams > 1 && { fraction: Math.ceil(100 / upstreams) / 100 };
+    const upstreams = upstreamsOf(from, present(byCaller.get(from), "a caller has its calls"), graph);
+    const isShared = upstreams.length > 1 && upstreams.includes(call);
+    const fraction = isShared && { fraction: Math.ceil(100 / upstreams.length) / 100 };
     return { ...call, entry: { from: subjectOf(from), to: nameOf(to), ...fraction } };
   });
+}
+
+/** Returns those calls of a workload of which each request makes only one. */
+function upstreamsOf(
+  caller: WorkloadObject,
+  calls: readonly InferredCall[],
+  { backends }: ServiceGraph,
+): readonly InferredCall[] {
+  if (isProxy(caller)) return calls;
+  if (!ROUTING_PROGRAM.test(programOf(caller))) return [];
+  // It keeps its own sessions or routes in a store.
+  const routed = calls.filter(({ to }) => !backends.get(to)?.some(isDataStore));
+  return routed.length >= ROUTED_BACKENDS_MIN ? routed : [];
 }
 
 /** Whether the address may be there for another reason than to answer requests. `own` are the caller's own addresses. */

@@ -42,6 +42,23 @@ describe("a call to a virus scanner", () => {
   });
 });
 
+describe("a program that is named a proxy", () => {
+  const fractionsWith = (names: readonly string[]) => {
+    const hosts = Object.fromEntries([...names, "cache"].map((name) => [`${name.toUpperCase()}_HOST`, name]));
+    const { evidence } = company(3, [
+      ...app("front", 1, { pod: pod("itzg/mc-proxy:java21", hosts) }),
+      ...names.flatMap((name) => app(name, 1)),
+      ...app("cache", 1, { pod: pod("redis:8", {}) }),
+    ]);
+    return evidence.unlistedCall?.map(({ reading }) => reading?.call.fraction);
+  };
+
+  it("spreads its requests over many backends, but needs its store and a few backends for each", () => {
+    expect(fractionsWith(["a", "b", "c", "d"])).toEqual([0.25, 0.25, 0.25, 0.25, undefined]);
+    expect(fractionsWith(["a", "b"])).toEqual([undefined, undefined, undefined]);
+  });
+});
+
 describe("the cause of an outage", () => {
   const sentenceFor = (callee: string, spec: object): string => {
     const nodePools = [{ name: "w", count: 2, allocatable: { cpu: "8", memory: "32Gi" } }];

@@ -53,7 +53,7 @@ function dependencies(facts: ClusterFacts, find: typeof findExternal): Contribut
   );
   const entries = externalEntries(external, facts.zones);
   if (calls.length === 0) return combined([entries, { assumptions: unknown }]);
-  const items = withEntries(inferred.calls).map(({ entry }) => entry);
+  const items = withEntries(inferred.calls, graph).map(({ entry }) => entry);
   items.push(...outward.map(({ from, to }) => ({ from: subjectOf(from), to })));
   const needed = `requests fail without the Services that their pods are configured with, in ${counted(calls.length, "inferred call")}`;
   const own: Contribution = {
