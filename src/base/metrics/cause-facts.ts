@@ -37,6 +37,8 @@ export interface CauseFacts {
   readonly failoverDelayUs?: Micros;
   /** The object keeps data that further replicas would not have. */
   readonly holdsData?: true;
+  /** An operator creates the object with one pod. This field has that number, such as `spec.instances of Cluster shop/pg`. */
+  readonly replicasField?: string;
   /** The object's manifest asks for several replicas. */
   readonly isReplicated?: true;
   /** The object is an entry point with more than one host. */

@@ -9,6 +9,7 @@ import type { CauseRow } from "../../base/metrics/causes.ts";
 import { isOfClusterRole } from "../../base/metrics/conditions.ts";
 import { isPlacedStore } from "../../base/metrics/subject.ts";
 import type { Micros } from "../../base/units/time.ts";
+import { ANNOTATION_REPLICAS_FIELD } from "../../kube/api/well-known.ts";
 import { selectsOnePod } from "../../kube/rules/service-clients.ts";
 import { isScalable, podSpecOf, scaleTargetOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
 import type { TopologyNode } from "../../topology/topology.ts";
@@ -165,6 +166,7 @@ function factFinder(
     const runsIn = (workload: string, centre: number): boolean =>
       podsAt([workload], row.fromUs).some(({ node }) => model.topology.nodes[node]?.centre === centre);
     const storeTrait = traits.get(row.object);
+    const replicasField = bySubject.get(row.object)?.metadata.annotations[ANNOTATION_REPLICAS_FIELD];
     const partition = row.facts?.partition;
     const safeguards = safeguardsOf(row, model, bySubject);
     return {
@@ -179,6 +181,7 @@ function factFinder(
       ...(own.controlPlane.isManaged && { isControlPlaneManaged: true }),
       ...(autoscaler && { autoscaler: subjectOf(autoscaler) }),
       ...(direct.has(service) && { hasDirectClients: true }),
+      ...(replicasField && !isReplicated && { replicasField }),
       ...(isReplicated && { isReplicated }),
       ...(redundant.has(row.object) && { hasSeveralHosts: true }),
       ...(redundant.has(row.object) && hasLostAllHosts(row) && { hasLostAllHosts: true }),

@@ -90,6 +90,8 @@ export const DURATION_ANNOTATION = "seatrial.dev/duration";
 export const ANNOTATION_APPLICATION = "seatrial.dev/application";
 /** Marks a workload that stands in for the pods of an operator. The value is the custom resource's `Kind.group`. */
 export const ANNOTATION_OPERATOR = "seatrial.dev/operator";
+/** Set beside it: the field that has the number of the workload's pods, such as `spec.instances of Cluster shop/pg`. */
+export const ANNOTATION_REPLICAS_FIELD = "seatrial.dev/replicas-field";
 
 /** On the Deployment that stands for a blue-green Rollout: how long the old pods keep running after the switch. */
 export const ANNOTATION_SCALE_DOWN_DELAY = "seatrial.dev/scale-down-delay";

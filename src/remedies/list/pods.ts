@@ -62,6 +62,14 @@ export function secondReplica(words: Words): Remedies {
   const [release] = productAdvice(words.facts, (product) => product.releaseVolume?.(words));
   if (release && (words.facts.holdsData || words.kind === "statefulset"))
     return [release, fix("replicatedStore")];
+  const { replicasField } = words.facts;
+  if (replicasField !== undefined) {
+    const raise = `raise ${replicasField} to 2, or to 3 if it needs a quorum, and spread its pods over nodes and zones`;
+    return [
+      fix("replicas", raise),
+      words.facts.holdsData || words.kind === "statefulset" ? ONE_POD_STORE : [],
+    ];
+  }
   if (words.facts.holdsData)
     return [replicate(words, `spread the copies over zones with ${SPREAD}`), ONE_POD_STORE];
   // A second pod of a database has its own volume, so it does not help by itself.

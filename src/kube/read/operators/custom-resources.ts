@@ -5,14 +5,19 @@
  * only passes its serving rule on to the existing ones, and adds the Services and budgets that are missing.
  */
 
+import { isMapping } from "../../../base/units/plain-data.ts";
 import type { KubernetesObject } from "../../api/objects.ts";
 import { compileMatchLabels } from "../../api/selectors.ts";
-import { ANNOTATION_APPLICATION, ANNOTATION_OPERATOR } from "../../api/well-known.ts";
+import {
+  ANNOTATION_APPLICATION,
+  ANNOTATION_OPERATOR,
+  ANNOTATION_REPLICAS_FIELD,
+} from "../../api/well-known.ts";
 import { controllerOf } from "../../rules/snapshot/controllers.ts";
 import { isWorkload, workloadKindOf } from "../../rules/workload-kinds.ts";
 import { groupOf } from "../api-groups.ts";
 import { DNS_LABEL, expectFormat } from "../api-rules/names.ts";
-import type { Field } from "../field.ts";
+import { type Field, formatPath } from "../field.ts";
 import { readMetadata } from "../kinds/metadata.ts";
 import type { KnownProducts } from "../products.ts";
 import { readOrLeaveOut } from "../unreadable.ts";
@@ -102,7 +107,7 @@ export class CustomResources {
         .expand({ ...resource, metadata: own.at("metadata"), spec: own.at("spec") }, context)
         .map((manifest) => ({
           manifest,
-          derived: field.derive(withMetadata(manifest, operator, namespace, ownRuleFor(manifest))),
+          derived: field.derive(withMetadata(manifest, operator, field, ownRuleFor(manifest))),
         })),
     );
     if (manifests === undefined) return;
@@ -174,12 +179,25 @@ function takesUsersRule({ kind, metadata }: Manifest, { hasFullTemplates }: Oper
   return hasFullTemplates === true && kind !== "Job" && !hasRule;
 }
 
-function withMetadata(manifest: Manifest, operator: Operator, namespace: string, rule?: Field): unknown {
-  const isMarked = workloadKindOf(manifest.kind) !== undefined;
-  const annotations = isMarked
-    ? { [ANNOTATION_OPERATOR]: operatorId(operator), ...(rule && { [ANNOTATION_APPLICATION]: rule }) }
-    : undefined;
+function withMetadata(manifest: Manifest, operator: Operator, resource: Field, rule?: Field): unknown {
+  const namespace = namespaceOf(resource);
+  if (workloadKindOf(manifest.kind) === undefined)
+    return patched(manifest, { metadata: { namespace, annotations: undefined } });
+  const replicasField = replicasFieldOf(manifest, operator, resource);
+  const annotations = {
+    [ANNOTATION_OPERATOR]: operatorId(operator),
+    ...(replicasField && { [ANNOTATION_REPLICAS_FIELD]: replicasField }),
+    ...(rule && { [ANNOTATION_APPLICATION]: rule }),
+  };
   return patched(manifest, { metadata: { namespace, annotations } });
+}
+
+/** A resource with a whole pod template is scaled and spread like a Deployment, so the usual advice fits it. */
+function replicasFieldOf({ metadata }: Manifest, operator: Operator, resource: Field): string | undefined {
+  if (operator.hasFullTemplates || !isMapping(resource.value)) return undefined;
+  const name = String(resource.in("metadata", "name").value);
+  const path = operator.paths?.(metadata.name, name, resource.value).replicas;
+  return path && `${formatPath(path)} of ${operator.kind} ${namespaceOf(resource)}/${name}`;
 }
 
 /**
