@@ -34,7 +34,8 @@ function onlyZoneText({ failures }: RecoveryTable, inventory: Summary["inventory
   const hasClass = (wanted: FailureOutcome["class"]): boolean =>
     failures.some((outcome) => outcome.class === wanted);
   if (!hasClass("anyNode") || hasClass("anyCentre") || hasClass("anySite")) return "";
-  return `All nodes are in one ${inventory.simulated.zoneTerm}. Its loss would take everything down, and was not tried.`;
+  // A scenario with one zone often has no word of its own for it, so this is that of Kubernetes.
+  return "All nodes are in one zone. Its loss would take everything down, and was not tried.";
 }
 
 /** Says under which failures etcd loses its quorum, and which need an operator. */
