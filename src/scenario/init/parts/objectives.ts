@@ -3,6 +3,7 @@
 import { parseSubject } from "../../../base/metrics/subject.ts";
 import { isDeepEqual } from "../../../base/units/plain-data.ts";
 import { cachesOf } from "../../../cluster/model/data.ts";
+import { isWorkload } from "../../../kube/rules/workload-kinds.ts";
 import { hasAssumedObjectiveList } from "../../../migration/scenario.ts";
 import type { CompiledInput } from "../../evidence/compiled-input.ts";
 import { serviceRolesOf } from "../../importance/service-roles.ts";
@@ -25,12 +26,15 @@ const BOUND_FIELD = "objectives[].atMost";
 
 /**
  * As placeholders, the bounds can give a PASS, and every answer says that it rests on them until they are edited. Without
- * subjects, as for a table of services, the RTO applies to every Service.
+ * subjects, as for a table of services or an input without workloads, the RTO applies to every Service that gets traffic.
  */
 export function objectivePart(
   facts: Pick<ClusterFacts, "objects" | "survivable" | "objectiveSubjects">,
 ): Contribution {
-  const { services = ["*"], stores = [] } = facts.objectiveSubjects ?? {};
+  const subjects = facts.objects.some((object) => isWorkload(object) || object.kind === "Pod")
+    ? facts.objectiveSubjects
+    : undefined;
+  const { services = ["*"], stores = [] } = subjects ?? {};
   const bounds =
     services.length + stores.length === 0 ? {} : boundsPart({ services, stores }, facts.survivable);
   return services.length === 0 ? combined([bounds, workerRequirementsPart(facts)]) : bounds;
