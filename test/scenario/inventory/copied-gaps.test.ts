@@ -68,6 +68,15 @@ describe("the copy in a results folder", () => {
       ["accepted example.com/fenced"],
     ],
     [
+      "a database outside the manifests",
+      {
+        patches: {
+          "Deployment/web": withContainer({ env: [{ name: "PGHOST", value: `${SECRET}.example.com` }] }),
+        },
+      },
+      ["assumed PGHOST"],
+    ],
+    [
       "a probe that names a Service",
       { patches: { "Deployment/web": withContainer({ livenessProbe: LIVENESS }) } },
       ["deciding livenessProbe"],

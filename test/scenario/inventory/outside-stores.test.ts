@@ -43,7 +43,7 @@ describe("a store outside the manifests", () => {
   it("comes before a cache, and both come before a deciding gap", () => {
     const objects = [resource("Widget", "a", {})];
     expect(missingIn(configured({ REDIS_HOST: undefined, PGHOST: undefined }, { objects }))).toBe(
-      "PostgreSQL outside the manifests (PGHOST of web); Redis outside the manifests (REDIS_HOST of web); Widget shop/a.",
+      "PostgreSQL outside the manifests (PGHOST of web); Redis or Valkey outside the manifests (REDIS_HOST of web); Widget shop/a.",
     );
   });
 
@@ -117,14 +117,14 @@ describe("the order of the gaps", () => {
       "pause",
     ]);
     expect(missingIn(shop)).toMatch(
-      /^MongoDB \(HelmRelease shop\/data\); Redis \(HelmRelease shop\/cache\); EdgeProxy/,
+      /^MongoDB \(HelmRelease shop\/data\); Redis or Valkey \(HelmRelease shop\/cache\); EdgeProxy/,
     );
   });
 
   it.each([
     ["postgresql-ha", "PostgreSQL"],
     ["mariadb-galera", "MySQL or MariaDB"],
-    ["redis-cluster", "Redis"],
+    ["redis-cluster", "Redis or Valkey"],
     ["kafka-ui", undefined],
     ["prometheus-postgres-exporter", undefined],
   ])("takes the chart %s for %s", (chart, title) => {
