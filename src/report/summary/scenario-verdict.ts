@@ -179,8 +179,11 @@ export function scenarioVerdict(
     );
   }
   const isUntested = hasTestedNothing(judgement, only.input.objectives);
+  // Both sentences must be about the same of several reasons of the first kind.
+  const leading =
+    reason && reason.kind === judgement.reasons[0]?.kind ? { ...judgement, reasons: [reason] } : judgement;
   const met = {
-    text: isUntested ? "No objective could be tested." : metSentence(judgement, objectives, failures, noun),
+    text: isUntested ? "No objective could be tested." : metSentence(leading, objectives, failures, noun),
   };
   const others = reason ? [] : [...unmodelled.slice(0, 1).map((text) => ({ text })), ...stated.slice(0, 1)];
   if (status === "warn") return ordered(met, ...why, ...others);
