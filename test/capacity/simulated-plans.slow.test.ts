@@ -168,7 +168,7 @@ describe("a plan for all pools", () => {
     ["2m", []],
     ["20s", [{ atMost: "20s" }]],
   ])("keeps the objective of seatrial init only if it was edited: %s", async (atMost, kept) => {
-    const { spec, assumptions } = objectivePart({});
+    const { spec, assumptions } = objectivePart({ objects: [] });
     const objectives = spec?.objectives?.map((one) => ({ ...one, atMost }));
     const service = {
       apiVersion: "v1",

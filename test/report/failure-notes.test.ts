@@ -1,10 +1,10 @@
 /** The sentences below a table of failures. */
 import { expect, it } from "vitest";
-import type { FailureOutcome } from "../../src/outages/types.ts";
+import type { FailureClass } from "../../src/base/failures/failure-selectors.ts";
 import { scopeSentences } from "../../src/report/terminal/failure-notes.ts";
 import { partly } from "../hand-made.ts";
 
-it.each<[number, FailureOutcome["class"][], boolean]>([
+it.each<[number, FailureClass[], boolean]>([
   [1, ["anyNode", "anyNode"], true],
   [1, ["anyNode", "anyCentre"], false],
   [2, ["anyNode", "anyNode"], false],
