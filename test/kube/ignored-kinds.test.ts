@@ -2,7 +2,13 @@ import { expect, it } from "vitest";
 import type { Problem } from "../../src/base/problem.ts";
 import { joinedIgnoredKinds } from "../../src/kube/read/ignored-objects.ts";
 
-const warningIn = (file: string): Problem => ({ file, path: "", message: "", severity: "warning" });
+const warningIn = (file: string): Problem => ({
+  file,
+  path: "",
+  message: "",
+  severity: "warning",
+  warning: "harmlessKind",
+});
 
 it.each([
   { files: ["apps/web/role.yaml", "apps/wiki/role.yaml"], folder: "apps/" },

@@ -152,7 +152,7 @@ describe("the Services that users call", () => {
     ["a domain below gov.bc.ca", { z: ["roads.gov.bc.ca"], a: ["maps.roads.gov.bc.ca"] }],
     ["the domain with the most hosts", { z: ["shop.example"], y: ["a.example"], a: ["repo.shop.example"] }],
     ["a host that is not for operators", { z: ["id.test.example"], a: ["metrics.eu.test.example"] }],
-    ["a name that is not for operators", { z: ["id.shop.example"], "a-admin": ["shop.example"] }],
+    ["a Service that is named for users", { z: ["id.shop.example"], "a-admin": ["shop.example"] }],
     ["a site that also has a host for operators", { z: ["shop.example", "admin.shop.example"], a: [""] }],
   ])("start with %s", (_title, hostsByName) => {
     const objects = Object.entries(hostsByName).flatMap(([name, hosts]) => [

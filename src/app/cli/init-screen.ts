@@ -15,7 +15,7 @@ import { commandFor, type Terminal } from "./terminal.ts";
 
 const ASSUMPTIONS_MAX = 4;
 const NO_SERVICE = "No Service with pods was found, so the scenario cannot show what users notice.";
-const ONE_ZONE = "Nothing survives the loss of the only zone, so the scenario tries nodes.";
+const ONE_ZONE = "Nothing survives if the only zone is lost, so the scenario tries nodes.";
 const OTHER_ENVIRONMENTS_MAX = 8;
 const GUESSED = { nodes: ["nodes", "zones"], storageclasses: ["StorageClasses"] } as const;
 

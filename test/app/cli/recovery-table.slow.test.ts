@@ -81,15 +81,15 @@ describe("an outage that ends only with the repair", () => {
     const users =
       "default/x, from: { c: 20/s } }]\n    calls: [{ from: statefulset/default/db, to: default/x }]";
     const { stdout } = await run(text.replace("default/db, from: { c: 20/s } }]", users));
-    expect(stdout).toMatch(/^external x +– +until repair/m);
+    expect(stdout).toMatch(/^external x +RTO +until repair/m);
   });
 
   it("is not shown for the objective of a store whose other callers can write", async () => {
     const more = `${objectives("1m", "1s")}    - { metric: rto, of: external/x, atMost: 1m }
   external: [{ name: x, centres: [c, a], failover: 20s }]`;
     const { stdout } = await run(scenario([CUT], more));
-    expect(stdout).toMatch(/RTO of db .* until repair +missed/);
-    expect(stdout).toMatch(/RTO of external x .* 20s +met/);
+    expect(stdout).toMatch(/^db +RTO 1s +until repair ✕$/m);
+    expect(stdout).toMatch(/^external x +RTO 1m +20s$/m);
   });
 });
 
@@ -101,16 +101,21 @@ describe("the recovery table of three failures", () => {
     csv = workspace.read("out/recovery.csv");
   });
 
-  it("has each failure's RTO, RPO and quorum, the worst first, within 40 lines and in recovery.csv", () => {
+  it("has each failure's RTO, RPO and quorum, the worst first, in --details and in recovery.csv", async () => {
     const { stdout, code } = three;
-    const lines = stdout.trimEnd().split("\n");
     expect(code).toBe(1);
-    expect(lines.length).toBeLessThanOrEqual(40);
-    expect(lines.filter((line) => /^\S+-lost {2}/.test(line)).map((line) => line.split(/ {2,}/))).toEqual([
-      ["metro-lost", "100 %", "until repair", "3s", "lost", "both missed"],
-      ["a-lost", "100 %", expect.stringMatching(/^\d+s$/), "3s", "kept", "RPO missed"],
-      ["b-lost", "0 %", "0s", "0s", "kept", "met"],
+    expect(stdout.trimEnd().split("\n").length).toBeLessThanOrEqual(30);
+    expect(stdout).toMatch(/^db +RTO 5m +\d+s +until repair ✕\ndb +RPO 2s +3s ✕ +3s ✕$/m);
+    expect(stdout.replace(/\s+/g, " ")).toMatch(/etcd is lost under metro-lost/);
+
+    const details = await run(withEtcd(scenario([REPLICA, PRIMARY, SITE], objectives("2s"))), "--details");
+    const rows = details.stdout.split("\n").filter((line) => /^\S+-lost +\d+ %/.test(line));
+    expect(rows.map((line) => line.split(/ {2,}/))).toEqual([
+      ["metro-lost", "100 %", "until repair", "3s", "both missed"],
+      ["a-lost", "100 %", expect.stringMatching(/^\d+s$/), "3s", "RPO missed"],
+      ["b-lost", "0 %", "0s", "0s", "met"],
     ]);
+    expect(details.stdout).toMatch(/^metro-lost +60 +lost$\n^a-lost +60 +kept$/m);
     expect(csv.split("\n")[1]).toMatch(
       /^default,metro-lost,service\/default\/db,1,180,none,statefulset\/default\/db,3,60,false,180,true,yes,false,missed,rpo rto/,
     );
