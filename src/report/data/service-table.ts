@@ -32,7 +32,7 @@ export interface ServiceTable {
   readonly columns: readonly string[];
   /** The indices of the columns whose failures no objective covers. */
   readonly uncoveredColumns: readonly number[];
-  /** What users call comes first. The others are ordered by kind and name, so that a row keeps its place from one result to the next. */
+  /** What users call comes first. The others are ordered by kind, need and name, so that a row keeps its place from one result to the next. */
   readonly rows: readonly ServiceTableRow[];
   /** The cell that the verdict is about. It is null if that is about something else, such as a success rate. */
   readonly opening: CellPosition | null;
@@ -79,10 +79,10 @@ export function serviceTableOf(input: ScenarioResults, summary: Summary, model: 
   const { entryServices, internalServices = [] } = input.trialFacts;
   const placeOf = ({ of }: TableSubject): number =>
     entryServices.includes(of) ? entryServices.indexOf(of) : entryServices.length;
-  // The main database is the one that the most important Service needs.
-  const needOf = ({ of, kind }: TableSubject): number => {
-    const callers = internalServices.flatMap(({ workloads, neededBy }) =>
-      kind === "store" && workloads.includes(of) ? neededBy : [],
+  // What the most important Service needs comes first within its kind. Among the stores, that is the main database.
+  const needOf = ({ of }: TableSubject): number => {
+    const callers = internalServices.flatMap((service) =>
+      service.of === of || service.workloads.includes(of) ? service.neededBy : [],
     );
     const place = entryServices.findIndex((service) => callers.includes(service));
     return place < 0 ? entryServices.length : place;

@@ -101,13 +101,13 @@ function keySentence(table: ServiceTable, shown: ShownCells): string {
 
 /** For example `Not shown: 5 missed (api, wiki and 3 more), 9 without an objective (db: until repair).` */
 function hiddenRowSentence(table: ServiceTable, { rows, columns }: ShownCells): string {
-  const hidden = table.rows
-    .flatMap((row, index) => {
-      const [cell] = cellsIn(table, { rows: [index], columns });
-      return rows.includes(index) || cell === undefined ? [] : { row, cell };
-    })
+  const hidden = table.rows.flatMap((row, index) => {
+    const [cell] = cellsIn(table, { rows: [index], columns });
+    return rows.includes(index) || cell === undefined ? [] : { row, cell };
+  });
+  const bounded = hidden
+    .filter(({ row }) => !isUnbounded(row))
     .sort((a, b) => CELL_STATES.indexOf(a.cell.state) - CELL_STATES.indexOf(b.cell.state));
-  const bounded = hidden.filter(({ row }) => !isUnbounded(row));
   const parts = Array.from(
     Map.groupBy(bounded, ({ cell }) => resultWord(cell.state)),
     ([word, members]) => {
@@ -117,11 +117,11 @@ function hiddenRowSentence(table: ServiceTable, { rows, columns }: ShownCells): 
     },
   );
   const unbounded = hidden.filter(({ row }) => isUnbounded(row));
-  const outages = unbounded
-    .filter(({ row, cell }) => row.metric === "rto" && cell.harm !== "none")
-    .sort((a, b) => a.cell.rank - b.cell.rank);
+  const outages = unbounded.filter(({ row, cell }) => row.metric === "rto" && cell.harm !== "none");
   // The row of a store has only its lost writes, and so looks fine while the store is down.
-  const slowest = outages.find(({ row, cell }) => row.servesStore && cell.harm === "lasting") ?? outages[0];
+  const slowest =
+    outages.find(({ row, cell }) => row.servesStore && cell.harm === "lasting") ??
+    outages.toSorted((a, b) => a.cell.rank - b.cell.rank)[0];
   const example = slowest ? ` (${shortName(table, slowest.row)}: ${slowest.cell.text})` : "";
   if (unbounded.length > 0) parts.push(`${unbounded.length} without an objective${example}`);
   return parts.length === 0 ? "" : `Not shown: ${parts.join(", ")}.`;
