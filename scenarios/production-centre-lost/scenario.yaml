@@ -81,3 +81,6 @@ spec:
 
   objectives: # a missed objective gives exit code 1
     - { metric: rto, of: deployment/shop/frontend, atMost: 2m, over: worst }
+
+  assumptions:
+    - { text: requests do not need shop/orders-db, accepts: uncalledStore }

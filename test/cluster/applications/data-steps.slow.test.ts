@@ -439,7 +439,7 @@ describe("the summary", () => {
     const failures = ["b", "c"].map((other) => cut("a", other, { for: "5m" }));
     const text = await summaryOf({ rule: { ...ASYNC, stepDown: "never" }, data: SIZED, failures });
     expect(text).toContain("30,200");
-    expect(text).toMatch(/100 % +\d+s +up to 5m 02s/);
+    expect(text).toMatch(/^db +RTO +\d+s\ndb +RPO +up to 5m 02s/m);
     expect(text).not.toContain("Fence");
     expect(sentenceWith(text, "Try:")).toMatchSnapshot();
   });
