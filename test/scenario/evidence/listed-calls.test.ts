@@ -3,6 +3,7 @@
 import { describe, expect, it } from "vitest";
 import { needSentence } from "../../../src/report/summary/need-sentence.ts";
 import { loadScenario } from "../../../src/scenario/compile/compile.ts";
+import type { UnlistedCall } from "../../../src/simplifications/unlisted-call.ts";
 import { app, company } from "../../outages/company.ts";
 import { init, load, node } from "../init/fixtures.ts";
 import { pod } from "./objects.ts";
@@ -50,7 +51,8 @@ describe("a program that is named a proxy", () => {
       ...names.flatMap((name) => app(name, 1)),
       ...app("cache", 1, { pod: pod("redis:8", {}) }),
     ]);
-    return evidence.unlistedCall?.map(({ reading }) => reading?.call.fraction);
+    const unlisted = evidence.unlistedCall as readonly UnlistedCall[] | undefined;
+    return unlisted?.map(({ reading }) => reading?.call.fraction);
   };
 
   it("spreads its requests over many backends, but needs its store and a few backends for each", () => {
