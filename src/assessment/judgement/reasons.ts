@@ -240,7 +240,7 @@ interface ReasonDetails {
   internalHarm: { readonly reason: InternalHarm | Reason<"atRisk"> };
 }
 
-/** The harms to a Service or its workloads that count only as far as somebody needs it. */
+/** The harms to a Service or its workloads that count only if requests of users need it. */
 const INTERNAL_HARM_KINDS = [
   "wasDown",
   "openOutage",

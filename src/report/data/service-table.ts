@@ -14,7 +14,6 @@ import type { VerdictStatus } from "../../assessment/label.ts";
 import type { ScenarioResults } from "../../assessment/scenario-results.ts";
 import { present } from "../../base/assert.ts";
 import { FAILURE_CLASSES, type FailureClass } from "../../base/failures/failure-selectors.ts";
-import { parseSubject } from "../../base/metrics/subject.ts";
 import { capitalised } from "../../base/words.ts";
 import type { Model } from "../../cluster/model/model.ts";
 import type { FailureOutcome } from "../../outages/types.ts";
@@ -24,6 +23,7 @@ import { statedObjectives } from "../summary/objectives.ts";
 import type { ObjectiveResult, Summary } from "../summary/types.ts";
 import { type CellEvidence, evidenceOf } from "./service-causes.ts";
 import { type JudgedValue, judgedValue, worseValueFirst } from "./service-cells.ts";
+import { orderedSubjects } from "./service-order.ts";
 import { CELL_STATES, type CellState, urgencyOf } from "./service-states.ts";
 import { type TableSubject, tableSubjects } from "./service-subjects.ts";
 
@@ -32,7 +32,7 @@ export interface ServiceTable {
   readonly columns: readonly string[];
   /** The indices of the columns whose failures no objective covers. */
   readonly uncoveredColumns: readonly number[];
-  /** What users call comes first. The others are ordered by kind, need and name, so that a row keeps its place from one result to the next. */
+  /** service-order.ts orders them. */
   readonly rows: readonly ServiceTableRow[];
   /** The cell that the verdict is about. It is null if that is about something else, such as a success rate. */
   readonly opening: CellPosition | null;
@@ -71,23 +71,20 @@ export interface ServiceCell
   readonly harm: "none" | "limited" | "lasting";
 }
 
+/** Both the terminal and the report ask for the table of a summary. */
+const TABLES = new WeakMap<Summary, ServiceTable | null>();
+
 /** Returns null if nothing failed, or if the scenario has neither traffic nor data. */
 export function serviceTableOf(input: ScenarioResults, summary: Summary, model: Model): ServiceTable | null {
+  return TABLES.getOrInsertComputed(summary, () => newTable(input, summary, model));
+}
+
+function newTable(input: ScenarioResults, summary: Summary, model: Model): ServiceTable | null {
   const outcomes = summary.recovery?.failures ?? [];
   const columns = columnsOf(outcomes, input, model);
   const named = statedObjectives(summary.objectives)[0];
-  const { entryServices, internalServices = [] } = input.trialFacts;
-  const placeOf = ({ of }: TableSubject): number =>
-    entryServices.includes(of) ? entryServices.indexOf(of) : entryServices.length;
-  // What the most important Service needs comes first within its kind. Among the stores, that is the main database.
-  const needOf = ({ of }: TableSubject): number => {
-    const callers = internalServices.flatMap((service) =>
-      service.of === of || service.workloads.includes(of) ? service.neededBy : [],
-    );
-    const place = entryServices.findIndex((service) => callers.includes(service));
-    return place < 0 ? entryServices.length : place;
-  };
-  const rows = tableSubjects(input, summary, model)
+  const { entryServices } = input.trialFacts;
+  const rows = orderedSubjects(tableSubjects(input, summary, model), input.trialFacts)
     .map((subject) => {
       const values = columns.map(({ members }) =>
         worstOfColumn(
@@ -98,14 +95,7 @@ export function serviceTableOf(input: ScenarioResults, summary: Summary, model: 
       return { subject, values, hasValue: values.some((value) => value !== undefined) };
     })
     // etcd loses objects only if it is restored.
-    .filter(({ subject, hasValue }) => hasValue || subject.kind === "called")
-    .sort(
-      (a, b) =>
-        placeOf(a.subject) - placeOf(b.subject) ||
-        kindRank(a.subject) - kindRank(b.subject) ||
-        needOf(a.subject) - needOf(b.subject) ||
-        byName(a.subject, b.subject),
-    );
+    .filter(({ subject, hasValue }) => hasValue || subject.kind === "called");
   if (!rows.some(({ hasValue }) => hasValue)) return null;
 
   const stores = new Set(rows.flatMap(({ subject }) => (subject.kind === "store" ? subject.of : [])));
@@ -280,18 +270,6 @@ function kindTitle(
 /** The values of the same urgency are in the order of how close they come to their bounds. */
 function moreUrgentFirst(a: JudgedValue, b: JudgedValue): number {
   return urgencyOf(a.state) - urgencyOf(b.state) || b.usedFraction - a.usedFraction || worseValueFirst(a, b);
-}
-
-const KIND_ORDER: readonly TableSubject["kind"][] = ["service", "called", "store", "cache"];
-
-/** The objects in etcd come after the user's own stores. */
-function kindRank({ kind, of }: TableSubject): number {
-  return parseSubject(of).kind === "etcd" ? KIND_ORDER.length : KIND_ORDER.indexOf(kind);
-}
-
-function byName(a: TableSubject, b: TableSubject): number {
-  const [first, second] = [a.name.toLowerCase(), b.name.toLowerCase()];
-  return Number(first > second) - Number(first < second);
 }
 
 function isNamed({ subject, outcome }: JudgedValue, named: ObjectiveResult | undefined): boolean {

@@ -90,7 +90,7 @@ function explainTopic(sources: FactSources, judgement: Judgement, { reason, obje
     return judgement.result === "none" ? harmExplanation({ harm: "requests" }, sources) : NONE;
   const underlying = reason.kind === "internalHarm" ? reason.reason : reason;
   if (underlying.kind === "atRisk") {
-    const risk = risksIn(sources).find((one) => one.of === underlying.of);
+    const risk = risksIn(sources).find(({ of }) => of === underlying.of);
     return risk ? riskSteps(risk, sources) : NONE;
   }
   if (reason.kind === "doubt")

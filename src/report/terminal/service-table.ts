@@ -12,6 +12,7 @@ import { proseWidth, wrapped } from "./wrap.ts";
 /** The rank of each row, for {@link growing}. */
 const ROW_RANKS = [0, 0, 0.1, 0.4, 0.4, 1, 1, 1, 2, 2, 3, 3, 6, 6, 8, 8];
 const NOTES_RANK_MIN = 1;
+const NAMED_MAX = 3;
 /** More internal Services without an objective get one sentence instead of their rows. */
 const UNBOUNDED_ROWS_MAX = 2;
 
@@ -61,9 +62,13 @@ export function allServiceLines(table: ServiceTable, width: number): Line[] {
   ];
 }
 
-/** The failures that no objective covers have a sentence of their own (uncovered-text.ts). */
-function coveredColumns({ columns, uncoveredColumns }: ServiceTable): number[] {
-  const covered = [...columns.keys()].filter((column) => !uncoveredColumns.includes(column));
+/** The failures that no objective covers have a sentence of their own (uncovered-text.ts), unless they count against a PASS. */
+function coveredColumns({ columns, rows, uncoveredColumns }: ServiceTable): number[] {
+  const hasMark = (column: number): boolean =>
+    rows.some(({ cells }) => resultMark(cells[column]?.state ?? "unjudged") !== "");
+  const covered = [...columns.keys()].filter(
+    (column) => !uncoveredColumns.includes(column) || hasMark(column),
+  );
   return covered.length > 0 ? covered : [...columns.keys()];
 }
 
@@ -111,9 +116,10 @@ function hiddenRowSentence(table: ServiceTable, { rows, columns }: ShownCells): 
   const parts = Array.from(
     Map.groupBy(bounded, ({ cell }) => resultWord(cell.state)),
     ([word, members]) => {
-      const names = new Set(members.map(({ row }) => shortName(table, row)));
+      const subjects = [...new Map(members.map(({ row }) => [row.name, row])).values()];
+      const names = subjects.map((row, index) => (index < NAMED_MAX ? shortName(table, row) : row.name));
       const isMissed = members.some(({ cell }) => cell.state === "missed");
-      return `${members.length} ${word || "not judged"}${isMissed ? ` (${listText([...names])})` : ""}`;
+      return `${members.length} ${word || "not judged"}${isMissed ? ` (${listText(names, NAMED_MAX)})` : ""}`;
     },
   );
   const unbounded = hidden.filter(({ row }) => isUnbounded(row));

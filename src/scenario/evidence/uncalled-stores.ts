@@ -197,7 +197,7 @@ function allowedCalls(
   });
 }
 
-/** Policies that admit nobody are written for other labels, such as those of the real release name, so they show nothing. */
+/** Policies that admit no workload are written for other labels, such as those of the real release name, so they show nothing. */
 function admissionOf(
   callee: Service,
   { graph, objects }: CompiledInput,
@@ -205,11 +205,11 @@ function admissionOf(
   const isAllowed = (caller: WorkloadObject): boolean => !isCallForbidden(caller, callee, objects);
   const isOtherClient = (other: WorkloadObject): boolean =>
     (isClient(other) || isConnectionPool(other)) && !graph.backends.get(callee)?.includes(other);
-  let admitsNobody: boolean | undefined;
+  let admitsNone: boolean | undefined;
   return (caller) => {
     if (isAllowed(caller)) return true;
-    admitsNobody ??= !graph.running.filter(isOtherClient).some(isAllowed);
-    return admitsNobody;
+    admitsNone ??= !graph.running.filter(isOtherClient).some(isAllowed);
+    return admitsNone;
   };
 }
 
