@@ -22,11 +22,16 @@ describe("the details of the tutorial", () => {
       expect(read(`test/answers/run/tutorial/${file}`)).toBe(read(`docs/examples/${file}`));
   });
 
-  it("state the miss once, beside its row in the table, and have no mean", () => {
+  it("state the miss once, beside its rows in the tables, and have no mean", () => {
     const details = read("test/answers/run/tutorial/details.txt");
     const [, rto = ""] = /^outage\/a +100 % +(\d+m \d+s)/m.exec(details) ?? [];
     const lines = details.split("\n").filter((line) => line.includes(rto));
-    expect(lines.map((line) => line.split(" ")[0])).toEqual(["FAIL", "outage/a"]);
+    expect(lines.map((line) => line.split(" ")[0])).toEqual([
+      "FAIL",
+      "shop/frontend",
+      "shop/cart",
+      "outage/a",
+    ]);
     expect(details).not.toContain("±");
   });
 });
