@@ -64,9 +64,13 @@ export function serviceGraph(
     running,
     primaryLabels,
     settings: new Map(
-      [...served].map((one) => [
-        one,
-        [...configuration.settingsOf(one), ...fromTemplates(one), ...namedServicesOf(one, configuration)],
+      [...served].map((workload) => [
+        workload,
+        [
+          ...configuration.settingsOf(workload),
+          ...fromTemplates(workload),
+          ...namedServicesOf(workload, configuration),
+        ],
       ]),
     ),
     clientsOf: (service) => clients.get(nameOf(service)),

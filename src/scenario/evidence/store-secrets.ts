@@ -167,7 +167,7 @@ function declaredServices(declared: readonly DeclaredSecret[], read: ReadSecret)
     );
   const fitting = choices.find(({ length }) => length > 0) ?? [];
   const byResource = Map.groupBy(fitting, ({ resource }) => resource);
-  // Whoever is given a whole Secret is taken to use its general address, and not that of a connection pool.
+  // A workload that gets a whole Secret is taken to use its general address, and not that of a connection pool.
   const isGeneral = ({ keys }: DeclaredSecret): boolean => read.key === undefined && keys === undefined;
   return [...byResource.values()].flatMap(
     (secrets) => (secrets.find(isGeneral) ?? secrets[0])?.service ?? [],
