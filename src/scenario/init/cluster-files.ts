@@ -1,4 +1,4 @@
-/** Recognises the output of `kubectl get nodes,storageclasses`, which describes the cluster in which a repository runs. */
+/** Recognises files that `kubectl` has written. That of `kubectl get nodes,storageclasses` describes the cluster in which a repository runs. */
 import { listAt, textAt } from "../../base/units/plain-data.ts";
 import type { FileSource } from "../../kube/read/file-source.ts";
 import { readDocuments } from "../../kube/read/json-documents.ts";
@@ -8,7 +8,7 @@ const KINDS = ["Node", "StorageClass"];
 
 /** Whether the file has the Nodes of a running cluster, and otherwise only StorageClasses. */
 export function isClusterFile(file: string, from: FileSource): boolean {
-  if (!/\.(?:ya?ml|json)$/.test(file) || from.list(file) !== undefined) return false;
+  if (!isManifestFile(file, from)) return false;
   // This is asked about every manifest of a repository, so most are ruled out without parsing them.
   if (!file.endsWith(".json") && !/\bkind"?: "?Node\b/.test(from.readFile(file) ?? "")) return false;
   let hasNode = false;
@@ -21,4 +21,16 @@ export function isClusterFile(file: string, from: FileSource): boolean {
     );
   }
   return hasNode;
+}
+
+/** `kubectl cluster-info dump` writes such a file for each kind without objects. */
+export function isEmptyList(file: string, from: FileSource): boolean {
+  if (!isManifestFile(file, from)) return false;
+  const [first, second] = readDocuments(file, from, new Problems());
+  if (first === undefined || second !== undefined) return false;
+  return textAt(first.data, "kind").endsWith("List") && listAt(first.data, "items").length === 0;
+}
+
+function isManifestFile(file: string, from: FileSource): boolean {
+  return /\.(?:ya?ml|json)$/.test(file) && from.list(file) === undefined;
 }

@@ -102,3 +102,12 @@ it.skipIf(!isOnPath("helm"))("repeats the values of a chart, without their crede
   expect(scenario).toMatch(/values: \["\.\.\/it's\.yaml"\]\n +set:\n +replicas: 2\n/);
   expect(answer).toMatch(/Simulated: .* on 3 nodes in 2 zones/);
 });
+
+it("does not repeat a file without objects", async () => {
+  const files = {
+    "app.yaml": APP,
+    "jobs.json": '{ "apiVersion": "batch/v1", "kind": "JobList", "items": null }',
+  };
+  const { first } = await follow(files, EKS, "app.yaml jobs.json");
+  expect(first).toContain("seatrial init app.yaml real-cluster.yaml");
+});

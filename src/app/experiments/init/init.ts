@@ -8,6 +8,7 @@ import type { ImportedScenario } from "../../../experiments/import/write-scenari
 import { BadInput } from "../../../experiments/input/bad-input.ts";
 import { isPiped, refuseToOverwrite, userFiles, writeFiles } from "../../../experiments/input/files.ts";
 import type { AdviseOnSource } from "../../../kube/read/unrendered-sources.ts";
+import { isEmptyList } from "../../../scenario/init/cluster-files.ts";
 import { generateScenario } from "../../../scenario/init/generate.ts";
 import { SCENARIO_FILE } from "../../../scenario/init/starter.ts";
 import { parseSites } from "../../../scenario/init/study/sites.ts";
@@ -110,6 +111,7 @@ export async function initScenario(
   const clusterNodes = compiled.model.topology.nodes.filter(
     ({ joinsAtUs }) => joinsAtUs === undefined,
   ).length;
+  const pathsWithObjects = paths.filter((path) => isPiped(path) || !isEmptyList(path, from));
   const isDesign = sites !== undefined || source.table !== undefined;
   // A pipe cannot be read again, and neither a design nor the sample shop has a cluster.
   const hasCluster = !isDesign && files.length === 1 && !paths.some(isPiped);
@@ -120,7 +122,7 @@ export async function initScenario(
     isDesign,
     environment: choice,
     clusterStep: hasCluster
-      ? clusterStepFor(starter.facts, paths, { out, strict, values, set, environment })
+      ? clusterStepFor(starter.facts, pathsWithObjects, { out, strict, values, set, environment })
       : undefined,
     nodes: starter.facts.layout === undefined ? 0 : clusterNodes,
     zones: starter.facts.zones.length,
