@@ -86,9 +86,10 @@ const DISK_CLASS = "placeholder-disk";
 
 /**
  * Since 1.29, the built-in classes of an AKS cluster with several zones create zone-redundant disks
- * (learn.microsoft.com/azure/aks/concepts-storage). Only AKS uses the names with `csi`.
+ * (learn.microsoft.com/azure/aks/concepts-storage). Only AKS uses the names with `csi`. A team's own class usually says ZRS in its name.
  */
 function isZoneRedundant(name: string, isDefault: boolean, provider: ProviderName | undefined): boolean {
+  if (/(?:^|[-_.])zrs(?:[-_.]|$)/.test(name)) return true;
   if (provider === undefined) return /^managed-csi(?:-premium)?$/.test(name);
   return provider === "aks" && (isDefault || /^(?:default|managed(?:-csi)?(?:-premium)?)$/.test(name));
 }

@@ -114,3 +114,10 @@ it.each([
   expect(assumesShare).toBe(false);
   expect(objects).toContainEqual(expect.objectContaining({ provisioner }));
 });
+
+it("takes a class for zone-redundant if its name says so", () => {
+  const pendingWith = (storageClassName: string): string =>
+    generated([claim("media", "ReadWriteOnce", { storageClassName }), spread("media")]).pending;
+  expect(pendingWith("premium-lrs")).toContain("media");
+  expect(pendingWith("premium-zrs")).not.toContain("media");
+});
