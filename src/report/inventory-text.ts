@@ -163,9 +163,11 @@ function likenessOf({ key, kind, subject }: InventoryEntry): string {
   return key ?? kind ?? subject;
 }
 
-/** The workloads that are configured with one product probably share its server. */
+/** The workloads that are configured with one product probably share its server. Only a database deserves a name of its own. */
 function storeIdentityOf(store: InventoryEntry): unknown {
   if (store.part === "address") return store.product ?? store.category;
+  if (store.category === "otherStore" && store.product !== undefined)
+    return `${store.product} ${store.standing}`;
   return store.category === "settings" ? store.category : store;
 }
 
@@ -177,7 +179,7 @@ function storeText(group: readonly InventoryEntry[]): string {
     return `${outsideStoreText(store)} (${store.key} of ${parseSubject(store.subject).name}${more})`;
   const isAccepted = store.standing === "accepted";
   if (store.product !== undefined)
-    return `${store.product} (${gapText(store)}${isAccepted ? ", accepted" : ""})`;
+    return `${store.product} (${gapText(store)}${more}${isAccepted ? ", accepted" : ""})`;
   return isAccepted ? `${gapText(store)} (accepted)` : gapText(store);
 }
 

@@ -57,6 +57,17 @@ describe("the line Missing", () => {
     expect(textsOf(entries)[1]).toBe("Database shop/orders (accepted); Widget shop/a.");
   });
 
+  it("names each database, but the caches of one product only once", () => {
+    const charts = (product: string, category: "database" | "otherStore") =>
+      ["a", "b"].map((name) =>
+        object("HelmRelease", name, "deciding", { holdsData: true, product, category }),
+      );
+    expect(textsOf(charts("Redis", "otherStore"))[1]).toBe("Redis (HelmRelease shop/a and 1 more).");
+    expect(textsOf(charts("MySQL", "database"))[1]).toBe(
+      "MySQL (HelmRelease shop/a); MySQL (HelmRelease shop/b).",
+    );
+  });
+
   it("gives like gaps one name, and counts every other gap by its standing", () => {
     const [, missing] = textsOf([
       object("HelmRelease", "a", "deciding"),

@@ -64,6 +64,15 @@ describe("the table of services", () => {
     expect(firstRows(rows, 3, 4)).toEqual([0, 2, 3, 4]);
   });
 
+  it("gives room to the main store before another that is more urgent", () => {
+    const rows = (["missed", "met", "missed"] as const).map((state, rank) => ({
+      kind: rank === 0 ? ("service" as const) : ("store" as const),
+      isEntry: rank === 0,
+      cells: [{ state, rank }],
+    }));
+    expect(firstRows(rows, 0, 2)).toEqual([0, 1]);
+  });
+
   it("shows the highest value of a column, also if a lower one is at risk, but never in place of a miss", () => {
     const value = (state: string, seconds: number) => ({ state, seconds, note: state }) as JudgedValue;
     expect(worstOfColumn([value("atRisk", 0), value("met", 51)], undefined)).toMatchObject({

@@ -139,6 +139,26 @@ describe("a table that is too wide", () => {
     expect(widestOf(all)).toBeLessThanOrEqual(80);
   });
 
+  it("says beside a miss why another row is at risk", () => {
+    const table = tableOf(["shop/api"], 1, 0);
+    const cell = {
+      text: "52s",
+      state: "atRisk",
+      rank: 1,
+      note: "this assumes that web does not need api",
+    } as ServiceCell;
+    const webs = table.rows.map((row) => ({
+      ...row,
+      of: "service/shop/web",
+      name: "shop/web",
+      cells: [cell],
+    }));
+    const textOf = (shown: ServiceTable) => linesOf(shown).join(" ");
+    expect(textOf({ ...table, rows: [...table.rows, ...webs] })).toContain(`web is at risk: ${cell.note}.`);
+    // A WARN gives the reason in its headline.
+    expect(textOf({ ...table, rows: webs })).not.toContain(cell.note);
+  });
+
   it("cuts a name last", () => {
     const name = `${"a".repeat(31)}-${"b".repeat(31)}`;
     expect(linesOf(tableOf([`shop/${name}`], 2, 1)).join("\n")).toMatch(/^a+…b+ +RTO 15m +until repair ✕$/m);

@@ -128,7 +128,7 @@ describe("the Services that users call", () => {
     [
       "are those that nothing calls, if none is exposed",
       [...app("web", { calls: "api" }), ...app("api"), ...app("mailpit"), ...database("db")],
-      ["sync", "web"],
+      ["web", "sync"],
     ],
     [
       "start with a whole host, then with a store, then with the most pods",
@@ -137,6 +137,15 @@ describe("the Services that users call", () => {
         ...[ingress("a", "/help"), ingress("b"), ingress("c"), ingress("d")],
       ],
       ["d", "c", "b", "a"],
+    ],
+    [
+      "count the pods that their requests need",
+      [
+        ...[app("a", { replicas: 2 }), app("b", { calls: "c" }), app("c", { replicas: 2 })].flat(),
+        ingress("a"),
+        ingress("b"),
+      ],
+      ["b", "a"],
     ],
   ])("%s", (_title, objects, names) => {
     const { roles, objectives } = open(init([...app("sync"), ...objects]));

@@ -8,7 +8,8 @@ interface Row extends Pick<ServiceTableRow, "kind" | "isEntry"> {
 
 /**
  * Returns at most `max` indices in ascending order. The opening row gets room first. The first Service that users call and
- * the most urgent store follow, because they are the answer even if they are fine. Then come the rows that most need attention.
+ * the main store follow, because they are the answer even if they are fine. Then come the most urgent store, and the rows that
+ * most need attention.
  */
 export function firstRows(rows: readonly Row[], opening: number | undefined, max: number): number[] {
   const byUrgency = rows
@@ -22,6 +23,7 @@ export function firstRows(rows: readonly Row[], opening: number | undefined, max
   const indices = [
     opening,
     rows[0]?.isEntry ? 0 : undefined,
+    rows.keys().find((index) => rows[index]?.kind === "store"),
     byUrgency.find(({ kind }) => kind === "store")?.index,
     ...byUrgency.map(({ index }) => index),
   ].filter((index) => index !== undefined);

@@ -41,6 +41,7 @@ export function serviceSection(
     const { lines, shown } = fittedColumns(table, { rows, columns }, width);
     const sentences = [
       keySentence(table, shown),
+      riskSentence(table, shown),
       hiddenRowSentence(table, { rows, columns }),
       hiddenColumnSentence(table, columns, shown),
       ...notes,
@@ -102,6 +103,17 @@ function keySentence(table: ServiceTable, shown: ShownCells): string {
   );
   const keys = new Set(marked.map((state) => `${resultMark(state)} = ${resultWord(state)}`));
   return keys.size === 0 ? "" : `${[...keys].join(", ")}.`;
+}
+
+/** A FAIL explains only its miss, so this says why the first Service that users call and that has no miss is at risk. */
+function riskSentence(table: ServiceTable, { rows, columns }: ShownCells): string {
+  const { opening } = table;
+  if (opening === null || table.rows[opening.row]?.cells[opening.column]?.state !== "missed") return "";
+  for (const index of rows) {
+    const [row, [cell]] = [table.rows[index], cellsIn(table, { rows: [index], columns })];
+    if (row?.isEntry && cell?.state === "atRisk") return `${shortName(table, row)} is at risk: ${cell.note}.`;
+  }
+  return "";
 }
 
 /** For example `Not shown: 5 missed (api, wiki and 3 more), 9 without an objective (db: until repair).` */

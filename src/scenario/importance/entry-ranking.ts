@@ -17,6 +17,7 @@ export interface RankedService {
   readonly of: string;
   readonly isStore: boolean;
   readonly needsStore: boolean;
+  /** Includes the pods of the Services that it needs, because most of a system serves its main site. */
   readonly podCount: number;
 }
 

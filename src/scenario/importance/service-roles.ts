@@ -170,7 +170,10 @@ function servicesIn(input: CompiledInput, importance: ImportanceInput, evidence:
       isExposed,
       isRouted: evidence.hasRoute(of) || routed.has(of),
       needsClusterLogin: workloads.some((workload) => withLogin.has(workload)),
-      podCount: sumOf(workloads, (workload) => podCounts.get(workload) ?? 1),
+      podCount: sumOf(
+        [...new Set([of, ...needs].flatMap((service) => backends.get(service) ?? []))],
+        (workload) => podCounts.get(workload) ?? 1,
+      ),
       isListed,
       hasObjective: named.has(of),
       passesEntryPoint:
