@@ -83,4 +83,4 @@ spec:
     - { metric: rto, of: deployment/shop/frontend, atMost: 2m, over: worst }
 
   assumptions:
-    - { text: requests do not need shop/orders-db, accepts: uncalledStore }
+    - { text: requests do not need shop/orders-db, accepts: hiddenCall }

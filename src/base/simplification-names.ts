@@ -27,7 +27,7 @@ export const SIMPLIFICATION_NAMES = [
   "lostAddOn",
   "waitingInitContainer",
   "unlistedCall",
-  "uncalledStore",
+  "hiddenCall",
   "hungConnections",
   "cachedAddress",
   "wrongPort",

@@ -360,7 +360,7 @@ export const CASES: Record<Exclude<SimplificationName, "wrongPort">, Case> = {
     nearMiss: { db: db(3) },
     settled: { workload: { calls: [] } },
   },
-  uncalledStore: {
+  hiddenCall: {
     fires: {
       db: db(1, { ...STARTS_IN_A, ...pod("postgres:17", {}) }),
       workload: { calls: undefined },

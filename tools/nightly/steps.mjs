@@ -127,6 +127,7 @@ export function nightlySteps(seed) {
       { SEATRIAL_CASES: "40", SEATRIAL_SEED: seed },
       "laws/same-verdict.slow",
       "laws/same-verdict-calls.slow",
+      "laws/hidden-calls.slow",
       "laws/uncovered-failure.slow",
       "assessment/challenge/plain-runs.slow",
     ),

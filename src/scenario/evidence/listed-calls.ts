@@ -16,8 +16,7 @@ type ListedCall = NonNullable<NonNullable<ScenarioSpec["workload"]>["calls"]>[nu
 
 /** The list that `init` has inferred is marked as an assumption, until the user has checked it and deleted the mark. */
 export function statesAllCalls({ workload, assumptions = [] }: ScenarioSpec): boolean {
-  if (assumptions.some(({ accepts }) => accepts === "unlistedCall" || accepts === "uncalledStore"))
-    return true;
+  if (assumptions.some(({ accepts }) => accepts === "unlistedCall" || accepts === "hiddenCall")) return true;
   return workload?.calls !== undefined && !assumptions.some(({ field }) => field === "workload.calls");
 }
 

@@ -14,7 +14,7 @@ import type { PodConfiguration } from "../../kube/read/pod-configuration.ts";
 import type { SourceReference } from "../../kube/read/source-references.ts";
 import { addressesIn } from "./addresses.ts";
 import { hasHiddenSettings } from "./hidden-settings.ts";
-import { isApplication, isDataStore, isStoreCompanion, mainServicesOf, STORE_VARIABLE } from "./roles.ts";
+import { isApplication, isClient, isDataStore, mainServicesOf, STORE_VARIABLE } from "./roles.ts";
 import type { ServiceGraph } from "./service-graph.ts";
 import { isGeneralPurpose, isNamedFor, ownerNameOf } from "./store-names.ts";
 
@@ -92,10 +92,6 @@ function isOnlyClient(
     (isNamedAlike(other, store) && hasHiddenSettings(other, configuration)) ||
     workloadsNamedBy(other, graph).includes(store);
   return !neighbours.some((other) => other !== client && isClient(other) && canBeClient(other));
-}
-
-function isClient(workload: WorkloadObject): boolean {
-  return isApplication(workload) && !isDataStore(workload) && !isStoreCompanion(workload);
 }
 
 function isNamedAlike({ metadata }: WorkloadObject, store: WorkloadObject): boolean {

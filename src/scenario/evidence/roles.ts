@@ -93,3 +93,22 @@ export function rankOf({ selector = {}, metadata, headless }: Service, graph: Se
     return 0;
   return headless ? 2 : 1;
 }
+
+/** Whether the workload can be the client of a store. */
+export function isClient(workload: WorkloadObject): boolean {
+  return isApplication(workload) && !isDataStore(workload) && !isStoreCompanion(workload);
+}
+
+const BACK_END_WORD = "(?:^|-)(?:api|back-?end|graphql)";
+const BACK_END = new RegExp(`${BACK_END_WORD}(?:-?server|-service|-svc)?$`);
+const PART_OF_BACK_END = new RegExp(`${BACK_END_WORD}(?:-|$)`);
+
+/** Whether its name says that it serves other programs, as `api`, `shop-backend` and `api-server` do. */
+export function isBackEnd({ metadata }: Service): boolean {
+  return BACK_END.test(metadata.name);
+}
+
+/** For example `api-search` or `api-docs`. */
+export function isPartOfBackEnd({ metadata }: WorkloadObject): boolean {
+  return PART_OF_BACK_END.test(metadata.name);
+}

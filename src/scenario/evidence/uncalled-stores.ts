@@ -14,98 +14,45 @@
  * suspected call is from `web` to `postgres/main-rw`.
  */
 
-import { present } from "../../base/assert.ts";
 import type { Service } from "../../kube/api/services.ts";
 import type { WorkloadObject } from "../../kube/api/workloads.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
 import { isDataStoreName } from "../applications/data-stores.ts";
-import { serviceRolesOf } from "../importance/service-roles.ts";
-import { isCallForbidden } from "../network-policies.ts";
 import { addressesIn } from "./addresses.ts";
-import { shortestChains } from "./call-chains.ts";
 import type { CompiledInput } from "./compiled-input.ts";
-import { hasHiddenSettings } from "./hidden-settings.ts";
-import { inferCalls, TELEMETRY_KEY } from "./infer-calls.ts";
-import { statesAllCalls } from "./listed-calls.ts";
+import {
+  admissionOf,
+  type Call,
+  type FrontEnd,
+  knownRequestsOf,
+  reachedFrom,
+  type SuspectedCall,
+} from "./front-ends.ts";
 import {
   isApplication,
-  isConnectionPool,
+  isClient,
   isDatabase,
   isDataStore,
   isMonitoring,
-  isStoreCompanion,
   MONITOR_IMAGE,
   mainServicesOf,
   programOf,
   runs,
 } from "./roles.ts";
-import { nameOf, type ServiceGraph } from "./service-graph.ts";
-
-export interface SuspectedCall extends Call {
-  /** The Service of the database. `to` is another if only that one may connect to the database. */
-  readonly store: Service;
-}
-
-interface Call {
-  readonly from: WorkloadObject;
-  readonly to: Service;
-}
-
-/** A workload behind an entry Service. */
-interface FrontEnd {
-  readonly workload: WorkloadObject;
-  /** The workloads that its requests can reach, starting with itself. */
-  readonly reached: readonly WorkloadObject[];
-  /** Those of them with hidden settings. */
-  readonly hiding: readonly WorkloadObject[];
-}
+import type { ServiceGraph } from "./service-graph.ts";
 
 const SHARED_NAMESPACE =
   /^(?:platform|infra(?:structure)?|shared|common|data|storage|middleware|db|databases?)s?$/;
 const MONITORING_NAMESPACE = /(?:^|-)(?:monitoring|observability|logging|tracing|metrics)(?:-|$)/;
 
-/** Both the doubt and the inventory ask for them. */
-const FOUND = new WeakMap<CompiledInput, readonly SuspectedCall[]>();
-
-export function suspectedStoreCalls(input: CompiledInput): readonly SuspectedCall[] {
-  return FOUND.getOrInsertComputed(input, findSuspectedCalls);
-}
-
-function findSuspectedCalls(input: CompiledInput): SuspectedCall[] {
-  if (input.model.traffic.length === 0 || statesAllCalls(input.spec)) return [];
-  const { graph, configuration } = input;
+export function suspectedStoreCalls(input: CompiledInput): SuspectedCall[] {
+  const { graph } = input;
   const databases = applicationDatabases(graph);
   if (databases.length === 0) return [];
-  const roles = serviceRolesOf(input);
-  const calls = knownCalls(input);
-  const entries = [...graph.backends].filter(([service]) => roles.entry.includes(subjectOf(service)));
-  const frontEnds = [...new Set(entries.flatMap(([, workloads]) => workloads))]
-    .filter(isClient)
-    .map((workload): FrontEnd => {
-      const reached = reachedFrom([workload], calls, graph);
-      const hiding = reached.filter((callee) => isClient(callee) && hasHiddenSettings(callee, configuration));
-      return { workload, reached, hiding };
-    });
-  const auxiliary = roles.internal.flatMap(({ of, isAuxiliary }) => (isAuxiliary ? of : []));
-  const suspected = databases
+  const { calls, frontEnds, auxiliary } = knownRequestsOf(input);
+  return databases
     .filter((store) => !auxiliary.includes(subjectOf(store)))
     .flatMap((store) => allowedCalls(suspectsOf(store, frontEnds, graph), store, calls, input));
-  const distinct = Map.groupBy(suspected, ({ from, to }) => `${subjectOf(from)} ${nameOf(to)}`);
-  return Array.from(distinct.values(), ([call]) => present(call, "a group has a call"));
-}
-
-/** An inferred call that is not listed is a doubt of its own, or the user has deleted it. */
-function knownCalls({ graph, model }: CompiledInput): Call[] {
-  const workloads = new Map(graph.running.map((workload) => [subjectOf(workload), workload]));
-  const services = new Map(Array.from(graph.backends.keys(), (service) => [nameOf(service), service]));
-  const listed = (model.discovery?.calls ?? []).flatMap((call) => {
-    const [from, to] = [workloads.get(call.from), services.get(`${call.namespace}/${call.service}`)];
-    return from && to ? { from, to } : [];
-  });
-  const { calls, cyclic, forFeatures, leftOut } = inferCalls(graph);
-  // These explain why a store exists. Any other call that is left out may be the one that requests need.
-  const forTelemetry = leftOut.filter(({ setting }) => TELEMETRY_KEY.test(setting.name));
-  return [...listed, ...calls, ...cyclic, ...forFeatures, ...forTelemetry];
 }
 
 /** Returns the main Service of each database, apart from those of the cluster, of monitoring and of other stores. */
@@ -163,10 +110,6 @@ function isSharedNamespace(namespace: string, { running }: ServiceGraph): boolea
   return !running.some((workload) => workload.metadata.namespace === namespace && isClient(workload));
 }
 
-function isClient(workload: WorkloadObject): boolean {
-  return isApplication(workload) && !isDataStore(workload) && !isStoreCompanion(workload);
-}
-
 /**
  * Returns the likeliest call by which each front end reaches the store, among those that the NetworkPolicies allow. The last
  * choice is a call to a known client of the store, as from a web server to an API whose address is in its image.
@@ -191,32 +134,8 @@ function allowedCalls(
     const callers = [...hiding, ...reached.filter(isClient)];
     for (const { to, admits } of callees) {
       const from = callers.find(admits);
-      if (from !== undefined) return { from, to, store };
+      if (from !== undefined) return { from, to, needed: store };
     }
     return [];
   });
-}
-
-/** Policies that admit no workload are written for other labels, such as those of the real release name, so they show nothing. */
-function admissionOf(
-  callee: Service,
-  { graph, objects }: CompiledInput,
-): (caller: WorkloadObject) => boolean {
-  const isAllowed = (caller: WorkloadObject): boolean => !isCallForbidden(caller, callee, objects);
-  const isOtherClient = (other: WorkloadObject): boolean =>
-    (isClient(other) || isConnectionPool(other)) && !graph.backends.get(callee)?.includes(other);
-  let admitsNone: boolean | undefined;
-  return (caller) => {
-    if (isAllowed(caller)) return true;
-    admitsNone ??= !graph.running.filter(isOtherClient).some(isAllowed);
-    return admitsNone;
-  };
-}
-
-function reachedFrom(
-  workloads: readonly WorkloadObject[],
-  calls: readonly Call[],
-  graph: ServiceGraph,
-): WorkloadObject[] {
-  return [...shortestChains(calls, workloads, graph.backends).distances.keys()];
 }

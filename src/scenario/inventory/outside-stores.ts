@@ -19,7 +19,7 @@ import type { CompiledInput } from "../evidence/compiled-input.ts";
 import { type OutsideAddress, outsideAddressesIn } from "../evidence/outside-addresses.ts";
 import { isApplication, isDataStore, programOf } from "../evidence/roles.ts";
 import { nameOf } from "../evidence/service-graph.ts";
-import { suspectedStoreCalls } from "../evidence/uncalled-stores.ts";
+import { suspectedCalls } from "../evidence/suspected-calls.ts";
 import { serviceRolesOf } from "../importance/service-roles.ts";
 import type { ExternalInput } from "../schema/external.ts";
 import { factsOfStore } from "./categories.ts";
@@ -169,7 +169,7 @@ function storesNear(client: WorkloadObject, input: CompiledInput): Store[] {
       from,
       to: `${namespace}/${service}`,
     })),
-    ...suspectedStoreCalls(input).map(({ from, store }) => ({ from: subjectOf(from), to: nameOf(store) })),
+    ...suspectedCalls(input).map(({ from, needed }) => ({ from: subjectOf(from), to: nameOf(needed) })),
   ];
   const reached = new Set([client]);
   const called = new Set<string>();

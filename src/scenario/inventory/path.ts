@@ -24,7 +24,7 @@ import { hostReferencesIn } from "../evidence/host-references.ts";
 import { inferCalls } from "../evidence/infer-calls.ts";
 import { waitsIn } from "../evidence/init-waits.ts";
 import { statesAllCalls } from "../evidence/listed-calls.ts";
-import { suspectedStoreCalls } from "../evidence/uncalled-stores.ts";
+import { suspectedCalls } from "../evidence/suspected-calls.ts";
 import type { Objective } from "../objectives.ts";
 import { membersIn } from "./leaves.ts";
 import { CLUSTER, namespaceSubject } from "./unread-part.ts";
@@ -102,13 +102,9 @@ function callNeeds(input: CompiledInput): Need[] {
       ]),
     ),
     ...(model.discovery?.calls ?? []).map((call): Need => [call.from, serviceSubject(call)]),
-    ...[
-      ...calls,
-      ...cyclic,
-      ...forFeatures,
-      ...waitsIn(graph, configuration),
-      ...suspectedStoreCalls(input),
-    ].map(({ from, to }): Need => [subjectOf(from), subjectOf(to)]),
+    ...[...calls, ...cyclic, ...forFeatures, ...waitsIn(graph, configuration), ...suspectedCalls(input)].map(
+      ({ from, to }): Need => [subjectOf(from), subjectOf(to)],
+    ),
     ...(spec.workload?.calls === undefined ? hiddenStoreNeeds(input) : []),
     ...hostReferencesIn(input).flatMap(({ users, host }) =>
       host.kind === "pods"

@@ -9,6 +9,7 @@ import { SIMPLIFICATION as earlyProxy } from "../early-proxy.ts";
 import { SIMPLIFICATION as emptyVolume } from "../empty-volume.ts";
 import { SIMPLIFICATION as formerControlPlane } from "../former-control-plane.ts";
 import { SIMPLIFICATION as globalFailover } from "../global-failover.ts";
+import { SIMPLIFICATION as hiddenCall } from "../hidden-call.ts";
 import { SIMPLIFICATION as holdTimer } from "../hold-timer.ts";
 import { SIMPLIFICATION as hungConnections } from "../hung-connections.ts";
 import { SIMPLIFICATION as includedTtl } from "../included-ttl.ts";
@@ -38,7 +39,6 @@ import { SIMPLIFICATION as standbyCentre } from "../standby-centre.ts";
 import { SIMPLIFICATION as storeSetting } from "../store-setting.ts";
 import { SIMPLIFICATION as strayEndpoints } from "../stray-endpoints.ts";
 import { SIMPLIFICATION as survivingVolume } from "../surviving-volume.ts";
-import { SIMPLIFICATION as uncalledStore } from "../uncalled-store.ts";
 import { SIMPLIFICATION as undetectedStore } from "../undetected-store.ts";
 import { SIMPLIFICATION as undocumentedStep } from "../undocumented-step.ts";
 import { SIMPLIFICATION as unfencedCluster } from "../unfenced-cluster.ts";
@@ -64,6 +64,7 @@ export const SIMPLIFICATIONS = {
   emptyVolume,
   formerControlPlane,
   globalFailover,
+  hiddenCall,
   holdTimer,
   hungConnections,
   includedTtl,
@@ -93,7 +94,6 @@ export const SIMPLIFICATIONS = {
   storeSetting,
   strayEndpoints,
   survivingVolume,
-  uncalledStore,
   undetectedStore,
   undocumentedStep,
   unfencedCluster,

@@ -50,8 +50,8 @@ const DOUBTFUL: Partial<Record<SimplificationName, { setup: Setup; tight: Setup;
     tight: rto("3m"),
     loose: rto("7m"),
   },
-  uncalledStore: {
-    setup: { ...CASES.uncalledStore.fires, ...briefly("a") },
+  hiddenCall: {
+    setup: { ...CASES.hiddenCall.fires, ...briefly("a") },
     tight: rto("3m"),
     loose: rto("7m"),
   },

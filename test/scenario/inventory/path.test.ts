@@ -109,7 +109,7 @@ describe("the path of an objective", () => {
     expect(gapsOf({ ...unlisted, patches })).toEqual(DECIDING);
     // It can also be in an image, unless the user rules that out.
     expect(gapsOf(unlisted)).toEqual(DECIDING);
-    const assumptions = [{ accepts: "uncalledStore", text: "only reports use pg" }];
+    const assumptions = [{ accepts: "hiddenCall", text: "only reports use pg" }];
     expect(gapsOf({ ...unlisted, spec: { assumptions } })).toEqual(OFF_PATH);
     expect(gapsOf({ ...unlisted, patches, spec: { assumptions } })).toEqual(DECIDING);
   });

@@ -1,4 +1,4 @@
-/** Which entry Services are suspected of needing a database to which no call leads. */
+/** Which entry Services are suspected of needing a database or a back end to which no call leads. */
 
 import { describe, expect, it } from "vitest";
 import { ANNOTATION_NAMED_SERVICES } from "../../../src/kube/api/well-known.ts";
@@ -24,7 +24,7 @@ const inNamespace = (namespace: string, ...objects: object[][]): object[] =>
   }));
 
 const idsOf = ({ evidence }: Pick<ReturnType<typeof company>, "evidence">): string[] =>
-  (evidence.uncalledStore ?? []).map(({ id }) => id.replace(/\w+\/(?:default\/)?([\w/-]+)/g, "$1"));
+  (evidence.hiddenCall ?? []).map(({ id }) => id.replace(/\w+\/(?:default\/)?([\w/-]+)/g, "$1"));
 const suspected = (...objects: object[][]): string[] => idsOf(company(3, objects.flat()));
 
 describe("a database in the namespace of an entry Service", () => {
@@ -106,6 +106,41 @@ describe("a database in another namespace", () => {
     expect(suspected(site("web", naming("db")), store("db"), inNamespace("postgres", store("main")))).toEqual(
       [],
     );
+  });
+});
+
+describe("a back end", () => {
+  it("is suspected of serving a front end with hidden settings", () => {
+    expect(suspected(site("web", SEALED), site("api"))).toEqual(["web api"]);
+    expect(suspected(site("web", SEALED), app("shop-backend", 1))).toEqual(["web shop-backend"]);
+    expect(suspected(site("web"), site("api"))).toEqual([]);
+    expect(suspected(site("web", SEALED), site("wiki"))).toEqual([]);
+  });
+
+  it("is suspected if a Secret has its address, but not if that has a third party's", () => {
+    const reading = (name: string) =>
+      withContainer({ env: [{ name, valueFrom: { secretKeyRef: { name: "keys", key: "value" } } }] });
+    expect(suspected(site("web", reading("NEXT_PUBLIC_API_URL")), site("api"))).toEqual(["web api"]);
+    expect(suspected(site("web", reading("STRIPE_API_URL")), site("api"))).toEqual([]);
+  });
+
+  it("is not suspected if the front end has a database or another back end", () => {
+    const sealedNaming = (value: string) =>
+      withContainer({ env: [{ name: "STORE_HOST", value }], envFrom: [{ secretRef: { name: "settings" } }] });
+    expect(suspected(site("web", sealedNaming("db")), site("api", naming("db")), store("db"))).toEqual([]);
+    expect(suspected(site("web", sealedNaming("api")), site("api"), site("admin-api"))).toEqual([]);
+  });
+
+  it("of another namespace is suspected unless a front end there explains it", () => {
+    const shared = inNamespace("core", site("api"), site("api-search", SEALED));
+    const wiki = inNamespace("wiki", site("wiki-web"), site("wiki-api"));
+    expect(suspected(site("web", SEALED), shared, wiki)).toEqual(["web core/api"]);
+    expect(suspected(site("web", SEALED), site("backend"), shared)).toEqual(["web backend"]);
+  });
+
+  it("stays suspected in the copy of a snapshot", () => {
+    const objects = [...site("web", SEALED), ...site("api")] as Plain[];
+    expect(idsOf(load(init([node("n1", "a"), node("n2", "b"), ...objects])))).toEqual(["web api"]);
   });
 });
 
