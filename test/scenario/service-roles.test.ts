@@ -44,6 +44,26 @@ function manifest(apiVersion: string, kind: string, name: string, spec: object) 
   return { apiVersion, kind, metadata: { name }, spec };
 }
 
+type RouteTo = (name: string, host: string, prefix: string) => Record<string, unknown>;
+
+const PRODUCT_ROUTES: Readonly<Record<string, RouteTo>> = {
+  IngressRoute: (name, host, prefix) =>
+    manifest("traefik.io/v1alpha1", "IngressRoute", name, {
+      routes: [{ match: `Host(\`${host}\`) && PathPrefix(\`${prefix}\`)`, services: [{ name, port: 80 }] }],
+    }),
+  HTTPProxy: (name, fqdn, prefix) =>
+    manifest("projectcontour.io/v1", "HTTPProxy", name, {
+      virtualhost: { fqdn },
+      routes: [{ conditions: [{ prefix }], services: [{ name, port: 80 }] }],
+    }),
+  VirtualService: (name, host, prefix) =>
+    manifest("networking.istio.io/v1", "VirtualService", name, {
+      hosts: [host],
+      gateways: ["main"],
+      http: [{ match: [{ uri: { prefix } }], route: [{ destination: { host: name } }] }],
+    }),
+};
+
 function ingress(name: string, path = "/", hosts = [`${name}.shop.example`]) {
   const paths = [{ path, pathType: "Prefix", backend: { service: { name, port: { number: 80 } } } }];
   return manifest("networking.k8s.io/v1", "Ingress", name, {
@@ -138,6 +158,18 @@ describe("the Services that users call", () => {
       ],
       ["d", "c", "b", "a"],
     ],
+    ...Object.entries(PRODUCT_ROUTES).map(
+      ([kind, routeTo]): [string, Record<string, unknown>[], string[]] => [
+        `are ordered by the hosts and paths of each ${kind}`,
+        [
+          ...["a", "b", "c"].flatMap((name) => app(name)),
+          routeTo("a", "a.vpn.shop.example", "/"),
+          routeTo("b", "shop.example", "/help"),
+          routeTo("c", "shop.example", "/"),
+        ],
+        ["c", "b", "a"],
+      ],
+    ),
     [
       "count the pods that their requests need",
       [

@@ -11,7 +11,7 @@ import { parseSubject } from "../../base/metrics/subject.ts";
 import { sortTexts } from "../../base/units/lists.ts";
 import { exposingRoutes } from "../../kube/rules/exposure.ts";
 import type { CompiledInput } from "../evidence/compiled-input.ts";
-import { textIn } from "../evidence/manifests.ts";
+import { type Address, addressesOfProduct } from "./route-manifests.ts";
 
 export interface RankedService {
   readonly of: string;
@@ -21,15 +21,9 @@ export interface RankedService {
   readonly podCount: number;
 }
 
-/** A route to a Service. `host` is empty if it matches any. */
-interface Address {
-  readonly service: string;
-  readonly host: string;
-  readonly path: string;
-}
-
 const ROOT_PATH = /^(?:\/(?:\*|\.\*|\(\.\*\))?)?$/;
-const FOR_OPERATORS = /(?:^|[-.])(?:admin|metrics|debug|test|status|internal)(?:[-.]|$)/;
+const FOR_OPERATORS = /(?:^|[-.])(?:admin|metrics|debug|test|status|internal|private|vpn)(?:[-.]|$)/;
+const NAMESPACE_OF_TOOLS = /^(?:infra|infrastructure|platform|tools|ops|devops)$/;
 /**
  * The usual forms of a public suffix with several labels, such as `co.uk`, `com.au` and `gov.bc.ca`. The full Public Suffix List
  * is too large to ship for an order.
@@ -75,22 +69,13 @@ function addressesIn({ objects, manifests }: CompiledInput): Address[] {
     .flatMap(({ host, path, backends }) =>
       backends.map(({ service }) => ({ service: `service/${service}`, host, path })),
     );
-  const ofOpenShift = manifests
-    .filter(({ kind }) => kind === "Route")
-    .map(({ field }) => {
-      const namespace = textIn(field, "metadata", "namespace") || "default";
-      return {
-        service: `service/${namespace}/${textIn(field, "spec", "to", "name")}`,
-        host: textIn(field, "spec", "host"),
-        path: textIn(field, "spec", "path"),
-      };
-    });
-  return [...ofRules, ...ofOpenShift];
+  return [...ofRules, ...manifests.flatMap(({ field }) => addressesOfProduct(field.value))];
 }
 
-/** A site can have a further host for its administrators, so every host must say so, unless the name does. */
+/** A site can have a further host for its administrators, so every host must say so, unless the name or the namespace does. */
 function isForOperators(service: string, routes: readonly Address[]): boolean {
-  if (FOR_OPERATORS.test(parseSubject(service).name)) return true;
+  const { name, namespace = "" } = parseSubject(service);
+  if (FOR_OPERATORS.test(name) || NAMESPACE_OF_TOOLS.test(namespace)) return true;
   return routes.length > 0 && routes.every(({ host }) => FOR_OPERATORS.test(subdomainOf(host)));
 }
 

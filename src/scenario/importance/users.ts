@@ -1,7 +1,7 @@
 /** Finds what in the input uses a Service, including the objects and callers that the simulation leaves out. */
 
 import { withNamespace } from "../../base/metrics/subject.ts";
-import { isMapping, listAt, textAt, valueAt } from "../../base/units/plain-data.ts";
+import { listAt, textAt, valueAt } from "../../base/units/plain-data.ts";
 import type { WorkloadObject } from "../../kube/api/workloads.ts";
 import { subjectOf } from "../../kube/rules/workload-kinds.ts";
 import { anySign, MONITORING_NAME } from "../applications/signs.ts";
@@ -10,6 +10,7 @@ import { TELEMETRY_KEY } from "../evidence/infer-calls.ts";
 import { runs } from "../evidence/roles.ts";
 import { fullReference } from "../scalars.ts";
 import type { ImportanceInput } from "./input.ts";
+import { backendsIn, ROUTE_KIND, type ServiceReference } from "./route-manifests.ts";
 
 export interface Use {
   readonly service: string;
@@ -39,11 +40,6 @@ const API_EXTENSIONS = new Map([
   ["APIService", ["spec", "service"]],
   ["CustomResourceDefinition", ["spec", "conversion", "webhook", "clientConfig", "service"]],
 ]);
-/** The kinds of the Gateway API, OpenShift, Traefik, Istio, Contour and Emissary that send requests to Services. */
-const ROUTE_KIND = /Route(?:TCP|UDP)?$|^(?:VirtualService|HTTPProxy|Mapping)$/;
-/** The fields in which they name a Service, and the forms of its address in the cluster. */
-const BACKEND_KEYS = ["name", "host", "service"];
-const BACKEND = /^(?:\w+:\/\/)?([\w-]+)(?:\.([\w-]+)(?:\.svc(?:\..*)?)?)?(?::\d+)?$/;
 
 const MONITORING_WORD = anySign(({ monitoring }) => monitoring?.imageWords);
 /** Only the image shows a monitoring system: a workload named `fee-collector` or `confluent-kafka` is none. */
@@ -51,16 +47,11 @@ const MONITORING_IMAGE = new RegExp(
   `(?<![a-z])(?:otel(?:col)?|opentelemetry|jaeger(?:tracing)?|zipkin|statsd|datadog(?:hq)?|fluent(?:d|bit)?|grafana|logstash|tempo|victoriametrics|${MONITORING_NAME}|${MONITORING_WORD})(?![a-z])`,
 );
 
-interface Reference {
-  readonly namespace: unknown;
-  readonly name: unknown;
-}
-
 export function usesByService(input: ImportanceInput): Map<string, Use[]> {
   const { objects, manifests } = input;
   const services = new Set(objects.flatMap((one) => (one.kind === "Service" ? subjectOf(one) : [])));
   // A Service whose manifest leaves the namespace to the installation is read as one of `default`.
-  const serviceOf = ({ namespace, name }: Reference): string =>
+  const serviceOf = ({ namespace, name }: ServiceReference): string =>
     `service/${services.has(`service/${namespace}/${name}`) ? namespace : "default"}/${name}`;
   const forCustomResources = new Set(manifests.flatMap(({ value }) => customResourceWebhooks(value)));
   const ofManifests = manifests.flatMap(({ value: manifest }) => {
@@ -105,7 +96,7 @@ function customResourceWebhooks(manifest: unknown): string[] {
   });
 }
 
-function referencesOf(manifest: unknown, kind: string): Reference[] {
+function referencesOf(manifest: unknown, kind: string): ServiceReference[] {
   const path = API_EXTENSIONS.get(kind);
   if (path !== undefined)
     return [
@@ -113,16 +104,6 @@ function referencesOf(manifest: unknown, kind: string): Reference[] {
     ];
   if (!ROUTE_KIND.test(kind)) return [];
   return backendsIn(valueAt(manifest, ["spec"]), valueAt(manifest, ["metadata", "namespace"]));
-}
-
-function backendsIn(data: unknown, routeNamespace: unknown): Reference[] {
-  if (!Array.isArray(data) && !isMapping(data)) return [];
-  return Object.entries(data).flatMap(([key, value]) => {
-    const [, name, namespace] =
-      (BACKEND_KEYS.includes(key) && typeof value === "string" && BACKEND.exec(value)) || [];
-    if (name === undefined) return backendsIn(value, routeNamespace);
-    return [{ name, namespace: namespace ?? valueAt(data, ["namespace"]) ?? routeNamespace }];
-  });
 }
 
 /** Unlike the simulated calls, these include the uncertain ones and those of workers. */
