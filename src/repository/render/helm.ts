@@ -34,6 +34,10 @@ export interface RenderContext {
   readonly isForScenario?: boolean | undefined;
 }
 
+/** Bitnami's charts refuse an image from another registry without this value, which changes none of their objects. */
+const IMAGE_CHECK = "global.security.allowInsecureImages";
+const WITHOUT_IMAGE_CHECK = `--set=${IMAGE_CHECK}=true`;
+
 /** Returns the chart's output before its `overrides`, in which objects may lack a namespace. */
 export async function renderChart(
   source: ChartSource,
@@ -68,6 +72,10 @@ export async function renderChart(
   for (;;) {
     const { output, error } = await programs.run("helm", args, withFixedCalls(chart.stage));
     if (error === undefined) return { ...readOutput(output, chart), program: "helm" };
+    if (error.includes(IMAGE_CHECK) && !args.includes(WITHOUT_IMAGE_CHECK)) {
+      args.splice(args.indexOf("--"), 0, WITHOUT_IMAGE_CHECK);
+      continue;
+    }
     // Pipelines pass passwords with --set, so the repository lacks them.
     const failed = error.includes("parse error") ? [] : (error.match(/(?<![^\s(])[^\s():"]+(?=:\d+)/g) ?? []);
     if (!failed.some((name) => chart.removeSecrets(name))) throw failureOf(error, source, chart, context);

@@ -69,6 +69,16 @@ describe.skipIf(!isOnPath("helm"))("rendering a chart", () => {
     );
   });
 
+  it("skips Bitnami's check of the images, but no other check in the notes", async () => {
+    const documentsWith = async (advice: string) => {
+      const notes = `{{ if not ((.Values.global).security).allowInsecureImages }}{{ fail "${advice}" }}{{ end }}`;
+      const root = repository({ ...chartFiles("web", "web"), "web/templates/NOTES.txt": notes });
+      return (await rendererIn(root)(chart("web"))).documents;
+    };
+    expect(await documentsWith("set global.security.allowInsecureImages")).toHaveLength(1);
+    expect(await documentsWith("set a password")).toHaveLength(0);
+  });
+
   it("applies values in Helm's order, and maps local dependencies to their templates", async () => {
     const dependency = (name: string, more = {}) => ({
       name,
