@@ -125,6 +125,21 @@ spec:
     },
   );
 
+  it.skipIf(!isOnPath("helm"))(
+    "gives --set to the chart that the others of a repository belong to",
+    async () => {
+      const dependencies = 'dependencies: [{ name: db, version: 1.0.0, repository: "file://../db" }]\n';
+      workspace.write("nested/db/Chart.yaml", "apiVersion: v2\nname: db\nversion: 1.0.0\n");
+      workspace.write("nested/web/Chart.yaml", `apiVersion: v2\nname: web\nversion: 1.0.0\n${dependencies}`);
+      workspace.write("nested/web/values-production.yaml", "size: 1\n");
+      workspace.write("nested/web/templates/web.yaml", `${deployment(2)}---\n${SERVICE}`);
+      await workspace.inFolder("init", "nested", "--set", "size=3", "--out", "of-nested");
+      expect(workspace.read("of-nested/scenario.yaml")).toMatch(
+        /values-production.yaml"\]\n +set:\n +size: 3\n/,
+      );
+    },
+  );
+
   it("reads standard input together with files", async () => {
     workspace.write("all.yaml", `${SERVICE}---\n${deployment(2)}`);
     workspace.write("more.yaml", "kind: Namespace\napiVersion: v1\nmetadata: { name: more }\n");

@@ -213,8 +213,11 @@ async function contentWithSet(
   if (values.length > 0 || set.length === 0) return contentOf(input, from, config, search);
   const found = await contentOf(input, from, config, { ...search, set: [], strict: false, warn: () => {} });
   const files = (found.entries ?? []).flatMap((entry) => (entry.repository ? [] : (entry.values ?? [])));
-  if (files.length === 0 || found.entries?.length !== 1) return contentOf(input, from, config, search);
-  const content = await contentOf(input, from, config, {
+  const [entry, ...others] = found.entries ?? [];
+  if (files.length === 0 || entry?.chart === undefined || others.length > 0)
+    return contentOf(input, from, config, search);
+  // The input may also have the charts that this one depends on.
+  const content = await contentOf(posix.join(normalised(out), entry.chart), from, config, {
     ...search,
     values: files.map((file) => posix.join(normalised(out), file)),
     environment: undefined,
