@@ -7,6 +7,7 @@ import type { Problem } from "../../base/problem.ts";
 import { isDeepEqual } from "../../base/units/plain-data.ts";
 import { isMeshObject } from "../api/meshes.ts";
 import type { KubernetesObject } from "../api/objects.ts";
+import { isWorkload } from "../rules/workload-kinds.ts";
 import { reportKindTypo } from "./api-groups.ts";
 import { checkObject } from "./api-rules/check.ts";
 import { clampReplicas } from "./autoscaler.ts";
@@ -117,7 +118,7 @@ class ManifestReader {
       this.#options.onObject?.(object, field);
       this.#options.configuration?.addObject(object, field);
     }
-    this.#discountStoreSources(all);
+    this.#discountSettings(all);
     this.#ignored.report(this.#problems);
     return all.map(({ object }) => object);
   }
@@ -138,13 +139,10 @@ class ManifestReader {
           read.object = globalSettings.appliedTo(read.object, manifests);
   }
 
-  /** The files of a StatefulSet are searched for the settings of a store, so they are not ignored. */
-  #discountStoreSources(all: readonly ReadObject[]): void {
+  /** The settings of a workload are searched for its calls and for those of a store, so they are not ignored. */
+  #discountSettings(all: readonly ReadObject[]): void {
     const sources = all
-      .flatMap(
-        ({ object }) =>
-          (object.kind === "StatefulSet" && this.#options.configuration?.settingsOf(object)) || [],
-      )
+      .flatMap(({ object }) => (isWorkload(object) && this.#options.configuration?.settingsOf(object)) || [])
       .flatMap(({ source, field }) => (source === undefined || field.isDerived ? [] : source));
     for (const source of new Set(sources)) this.#ignored.discount(source.slice(0, source.indexOf("/")));
   }

@@ -11,6 +11,8 @@ import { parseScenario } from "../../../src/scenario/scenario.ts";
 import { application } from "../../check/fixes/applications.ts";
 import { object } from "../../check/repository/in-memory.ts";
 import { type Files, repository } from "../../repository/render/support.ts";
+import { configMap } from "../../scenario/evidence/objects.ts";
+import { workload } from "../../scenario/init/fixtures.ts";
 import { eksNode, kubectlList, storageClass } from "./kubectl-output.ts";
 
 const NODE_POOL = `apiVersion: karpenter.sh/v1
@@ -120,13 +122,23 @@ describe("A repository", () => {
     },
   );
 
-  it("with the charts of a helmfile names that file when it asks for an environment", async () => {
-    const other = Object.entries(CHART).map(([path, text]) => [`other-${path}`, text]);
-    const { result } = initIn({ ...CHART, ...Object.fromEntries(other), "helmfile.yaml": "" }, ["."]);
-    await expect(result).rejects.toThrow(
-      /helmfile\.yaml may deploy these charts together.*helmfile template/,
-    );
+  it("has no gap for JSON that is no manifest", async () => {
+    const schemas = { "export/schema.json": '{ "type": "array" }', "static/package.json": "{}" };
+    const { result, file } = initIn({ ...overlays("prod", "dev"), ...schemas }, ["."]);
+    await result;
+    expect(readFileSync(file, "utf8")).not.toMatch(/export|static/);
   });
+
+  it.each(["helmfile.yaml", "deploy/helmfile.yaml"])(
+    "with charts names %s when it asks for an environment",
+    async (helmfile) => {
+      const other = Object.entries(CHART).map(([path, text]) => [`other-${path}`, text]);
+      const { result } = initIn({ ...CHART, ...Object.fromEntries(other), [helmfile]: "" }, ["."]);
+      await expect(result).rejects.toThrow(
+        /helmfile\.yaml may deploy these charts together.*helmfile template/,
+      );
+    },
+  );
 
   it("of plain manifests gives the folder of production", async () => {
     const files = {
@@ -410,6 +422,20 @@ it("refuses --set without a chart", async () => {
   await expect(initIn({ "web.yaml": WEB }, ["web.yaml"], { set: ["a=1"] }).result).rejects.toThrow(
     /^--set: .* found 0$/,
   );
+});
+
+it("does not count a ConfigMap as ignored if a workload reads it", async () => {
+  const container = { name: "main", image: "web:1", envFrom: [{ configMapRef: { name: "read" } }] };
+  const objects = [
+    workload("Deployment", "web", 1, { containers: [container] }),
+    ...["read", "unread"].map((name) => configMap(name, { MODE: "fast" })),
+  ];
+  const { result, warnings } = initIn(
+    { "app.yaml": objects.map((item) => JSON.stringify(item)).join("\n---\n") },
+    ["."],
+  );
+  await result;
+  expect(warnings).toContainEqual(expect.stringMatching(/ignored .*: 1 ConfigMap$/));
 });
 
 describe("The nodes of a running cluster", () => {

@@ -47,11 +47,13 @@ export function severalEnvironments(
   const charts = production
     .flatMap(({ releases }) => releases)
     .flatMap(({ source, deployer }) => (source.kind === "chart" && !deployer ? sourceFolder(source) : []));
-  const isAboveCharts = (path: string): boolean =>
-    new Set(charts.filter((chart) => isInside(chart, posix.dirname(path)))).size > 1;
-  const tool = unread.find(
-    ({ subject, affectsVerdict, remedy }) => affectsVerdict && remedy && isAboveCharts(subject),
-  );
+  const hasCharts = (folder: string): boolean =>
+    new Set(charts.filter((chart) => isInside(chart, folder))).size > 1;
+  const tools = unread.filter(({ affectsVerdict, remedy }) => affectsVerdict && remedy);
+  // It lies above the charts, or in a folder beside theirs.
+  const tool =
+    tools.find(({ subject }) => hasCharts(posix.dirname(subject))) ??
+    tools.find(({ subject }) => hasCharts(posix.dirname(posix.dirname(subject))));
   return new BadInput([
     `${input}: expected one production environment, found ${listText(names, names.length)}; choose one with --environment`,
     ...(tool === undefined

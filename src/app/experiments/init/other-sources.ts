@@ -15,6 +15,7 @@ import { rootOf } from "../../../repository/fixes/verify.ts";
 import type { RenderedRepository } from "../../../repository/repository.ts";
 import { isVariantOf } from "../../../repository/shared-releases.ts";
 import type { Environment, Release } from "../../../repository/types.ts";
+import { isManifest } from "../../../scenario/init/manifests.ts";
 import { isSameEnvironment } from "../../../scenario/sources/names.ts";
 import { hasDeployers } from "./environments.ts";
 
@@ -35,7 +36,8 @@ export function otherSources(
     .filter((release) => nameOf(release, root) === undefined);
   return environments.flatMap(({ releases, exclusion }) => {
     const others = releases.filter((release) => !simulatedRoots.has(rootOf(release)));
-    return [...Map.groupBy(others, rootOf)].map(([top, tree]) => {
+    return [...Map.groupBy(others, rootOf)].flatMap(([top, tree]) => {
+      if (isOtherData(top)) return [];
       const path = lastValuesOf(top.source) ?? sourceFolder(top.source);
       const excuse = exclusion === undefined ? whyElsewhere(tree, studied, root) : EXCLUSIONS[exclusion];
       if (excuse !== undefined) return remarkOn(path, excuse);
@@ -48,6 +50,13 @@ export function otherSources(
       };
     });
   });
+}
+
+/** The search takes every JSON file for a manifest, such as a schema or a package.json. */
+function isOtherData({ source, documents, failure, gaps }: Release): boolean {
+  return (
+    source.kind === "manifests" && failure === undefined && gaps.length === 0 && !documents.some(isManifest)
+  );
 }
 
 /** `unclaimed` are the releases that no stage claims. */
