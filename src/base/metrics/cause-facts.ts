@@ -39,6 +39,8 @@ export interface CauseFacts {
   readonly holdsData?: true;
   /** An operator creates the object with one pod. This field has that number, such as `spec.instances of Cluster shop/pg`. */
   readonly replicasField?: string;
+  /** The object is a Deployment of one pod whose rollouts never run two, perhaps because they must not. */
+  readonly runsAlone?: true;
   /** The object's manifest asks for several replicas. */
   readonly isReplicated?: true;
   /** The object is an entry point with more than one host. */

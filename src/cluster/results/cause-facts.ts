@@ -10,6 +10,7 @@ import { isOfClusterRole } from "../../base/metrics/conditions.ts";
 import { isPlacedStore } from "../../base/metrics/subject.ts";
 import type { Micros } from "../../base/units/time.ts";
 import { ANNOTATION_REPLICAS_FIELD } from "../../kube/api/well-known.ts";
+import { avoidsSecondPod } from "../../kube/api/workloads.ts";
 import { selectsOnePod } from "../../kube/rules/service-clients.ts";
 import { isScalable, podSpecOf, scaleTargetOf, subjectOf } from "../../kube/rules/workload-kinds.ts";
 import type { TopologyNode } from "../../topology/topology.ts";
@@ -166,7 +167,9 @@ function factFinder(
     const runsIn = (workload: string, centre: number): boolean =>
       podsAt([workload], row.fromUs).some(({ node }) => model.topology.nodes[node]?.centre === centre);
     const storeTrait = traits.get(row.object);
-    const replicasField = bySubject.get(row.object)?.metadata.annotations[ANNOTATION_REPLICAS_FIELD];
+    const object = bySubject.get(row.object);
+    const runsAlone = !isReplicated && object?.kind === "Deployment" && avoidsSecondPod(object);
+    const replicasField = object?.metadata.annotations[ANNOTATION_REPLICAS_FIELD];
     const partition = row.facts?.partition;
     const safeguards = safeguardsOf(row, model, bySubject);
     return {
@@ -182,6 +185,7 @@ function factFinder(
       ...(autoscaler && { autoscaler: subjectOf(autoscaler) }),
       ...(direct.has(service) && { hasDirectClients: true }),
       ...(replicasField && !isReplicated && { replicasField }),
+      ...(runsAlone && { runsAlone }),
       ...(isReplicated && { isReplicated }),
       ...(redundant.has(row.object) && { hasSeveralHosts: true }),
       ...(redundant.has(row.object) && hasLostAllHosts(row) && { hasLostAllHosts: true }),

@@ -1,6 +1,6 @@
 /** The workload kinds, whose controllers create pods from a template, and CronJobs. */
 import type { GangPolicy } from "./gangs.ts";
-import type { IntOrPercent } from "./int-or-percent.ts";
+import { type IntOrPercent, resolveIntOrPercent } from "./int-or-percent.ts";
 import type { LabelSelector, Labels, ObjectMeta } from "./metadata.ts";
 import type { PodTemplate } from "./pods.ts";
 
@@ -22,6 +22,11 @@ export interface Deployment {
   readonly paused: boolean;
   /** A rollout without progress for this long is reported as failed. It is not rolled back. */
   readonly progressDeadlineSeconds: number;
+}
+
+/** Whether a rollout of a single pod never runs two. A maxSurge of 0 is then another way to write Recreate. */
+export function avoidsSecondPod({ strategy }: Deployment): boolean {
+  return strategy.type === "Recreate" || resolveIntOrPercent(strategy.maxSurge, 1, "up") === 0;
 }
 
 export interface ReplicaSet {

@@ -72,13 +72,15 @@ export function secondReplica(words: Words): Remedies {
   }
   if (words.facts.holdsData)
     return [replicate(words, `spread the copies over zones with ${SPREAD}`), ONE_POD_STORE];
-  // A second pod of a database has its own volume, so it does not help by itself.
-  const caveat =
-    words.kind === "statefulset"
-      ? "; if it holds data, the application must also replicate it and fail over"
-      : "";
-  const text = `run at least 2 replicas of ${words.object}, and spread them over nodes and zones with ${SPREAD}${caveat}`;
+  const text = `run at least 2 replicas of ${words.object}, and spread them over nodes and zones with ${SPREAD}${caveatOf(words)}`;
   return [fix("replicas", text), words.kind === "statefulset" ? ONE_POD_STORE : []];
+}
+
+function caveatOf({ kind, facts }: Words): string {
+  // A second pod of a database has its own volume, so it does not help by itself.
+  if (kind === "statefulset")
+    return "; if it holds data, the application must also replicate it and fail over";
+  return facts.runsAlone ? "; first check that two may run at once, which its rollout strategy avoids" : "";
 }
 
 /** The advice against evictions. */

@@ -8,6 +8,7 @@ import type { Container } from "../../kube/api/containers.ts";
 import { resolveIntOrPercent } from "../../kube/api/int-or-percent.ts";
 import type { ServicePort } from "../../kube/api/services.ts";
 import { ANNOTATION_APPLICATION } from "../../kube/api/well-known.ts";
+import { avoidsSecondPod } from "../../kube/api/workloads.ts";
 import type { Mapping } from "../../kube/read/operators/manifest.ts";
 import { isMetricsPort, serviceClients } from "../../kube/rules/service-clients.ts";
 import { workloadSize } from "../../kube/rules/workload-kinds.ts";
@@ -137,8 +138,7 @@ function doubtFromRollouts({ workload }: FixTarget): ReasonToAsk | undefined {
   const { strategy } = workload;
   if (strategy.type === "Recreate")
     return { text: "Its strategy Recreate suggests that they must not.", isAgainst: true };
-  // With one replica, a maxSurge of 0 is another way to write Recreate.
-  const isWithoutSurge = resolveIntOrPercent(strategy.maxSurge, 1, "up") === 0;
+  const isWithoutSurge = avoidsSecondPod(workload);
   return isWithoutSurge || resolveIntOrPercent(strategy.maxUnavailable, 1, "down") > 0
     ? { text: "Its rollouts stop the old pod without waiting for the new one.", isAgainst: isWithoutSurge }
     : undefined;

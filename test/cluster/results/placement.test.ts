@@ -25,6 +25,7 @@ import {
   WEB,
 } from "../../hand-made.ts";
 import { objectOf, objectsOf } from "../../kube/helpers.ts";
+import { withPatch } from "../../scenario/inventory/support.ts";
 
 const CONTAINERS = [
   { name: "c", image: "i", resources: { requests: { cpu: "2" }, limits: { "example.com/unknown": "1" } } },
@@ -289,6 +290,11 @@ describe("the facts of a cause", () => {
       crash,
       { objects: parsed([deployment("web", 2), onePod]) },
       { isReplicated: true, onePodService: SERVICE },
+    ],
+    [
+      crash,
+      { objects: parsed([withPatch(deployment("web", 1), { spec: { strategy: { type: "Recreate" } } })]) },
+      { runsAlone: true },
     ],
     [causeRow("noPods", 1, 200), { objects: parsed([onePod]) }, { onePodService: SERVICE }],
     [causeRow("noPods", 0, 200), { objects: parsed([onePod]) }, undefined],
