@@ -270,6 +270,13 @@ export type PlacementCause =
   | { readonly kind: "drawnTogether" }
   /** The pods mount one ReadWriteOnce claim, given as `persistentvolumeclaim/NAMESPACE/NAME`. */
   | { readonly kind: "sharedClaim"; readonly claim: string }
+  /** The pods mount one claim that several nodes may use, but its class puts the volume into one zone or on one node. */
+  | {
+      readonly kind: "sharedDisk";
+      readonly claim: string;
+      readonly storageClass: string;
+      readonly domain: Domain;
+    }
   | {
       readonly kind: "notKeptApart";
       readonly rule: "topologySpreadConstraints" | "podAntiAffinity";

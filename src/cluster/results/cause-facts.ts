@@ -330,7 +330,10 @@ function placementFinder(
     if (kind === "allReplicasLost")
       return {
         placement:
-          placements.sharedClaim(lost.map((one) => placed(one, own))) ?? placements.explain(pod, hasFailed),
+          placements.sharedClaim(
+            lost.map((record) => placed(record, own)),
+            hasFailed,
+          ) ?? placements.explain(pod, hasFailed),
       };
     const isQuorumLost =
       voters !== undefined && (voters === masters || voters.members - lost.length < voters.quorum);

@@ -10,11 +10,12 @@ import type { Domain, NodeRule, PlacementCause } from "../../base/metrics/cause-
 import type { PodAffinityTerm } from "../../kube/api/affinity.ts";
 import type { Labels } from "../../kube/api/metadata.ts";
 import type { PodSpec } from "../../kube/api/pods.ts";
+import { volumeScopeOf } from "../../kube/api/provisioners.ts";
 import { compileLabelSelector } from "../../kube/api/selectors.ts";
-import type { ClaimSpec } from "../../kube/api/storage.ts";
+import type { ClaimSpec, StorageClass } from "../../kube/api/storage.ts";
 import { untoleratedTaints } from "../../kube/api/tolerations.ts";
 import { CONTROL_PLANE_TAINTS } from "../../kube/api/well-known.ts";
-import { isScalable, isWorkload } from "../../kube/rules/workload-kinds.ts";
+import { isScalable, isWorkload, subjectOf } from "../../kube/rules/workload-kinds.ts";
 import {
   compileNodeSelectorTerms,
   compileRequiredNodeAffinity,
@@ -48,20 +49,36 @@ export class Placements {
     this.#nodes = model.topology.nodes.filter(({ id, replaces }) => !down.has(id) && replaces === undefined);
   }
 
-  /** Returns the ReadWriteOnce claim that all these pods mount, which keeps them on one node. */
-  sharedClaim([first, ...others]: readonly ConstrainedPod[]): PlacementCause | undefined {
+  /** Returns a claim that all these pods mount, if its access mode or its class keeps them on the nodes that failed. */
+  sharedClaim(
+    [first, ...others]: readonly ConstrainedPod[],
+    hasFailed: NodeTest,
+  ): PlacementCause | undefined {
     if (first === undefined || others.length === 0) return undefined;
-    const volume = first.spec.volumes.find(
-      ({ claimName, volumeClaimTemplate }) =>
-        volumeClaimTemplate === undefined &&
-        this.#claim(first.namespace, claimName)?.spec.accessModes.every((one) =>
-          one.startsWith("ReadWriteOnce"),
-        ) &&
-        others.every(({ spec }) => spec.volumes.some((one) => one.claimName === claimName)),
+    const shared = first.spec.volumes
+      .filter(({ volumeClaimTemplate }) => volumeClaimTemplate === undefined)
+      .filter(({ claimName }) =>
+        others.every(({ spec }) => spec.volumes.some((volume) => volume.claimName === claimName)),
+      )
+      .flatMap(({ claimName }) => this.#claim(first.namespace, claimName) ?? []);
+    const exclusive = shared.find(({ spec }) =>
+      spec.accessModes.every((mode) => mode.startsWith("ReadWriteOnce")),
     );
-    return (
-      volume && { kind: "sharedClaim", claim: `persistentvolumeclaim/${first.namespace}/${volume.claimName}` }
-    );
+    if (exclusive !== undefined) return { kind: "sharedClaim", claim: subjectOf(exclusive) };
+    for (const claim of shared) {
+      const storageClass = this.#classOf(claim.spec);
+      const domain = storageClass && volumeScopeOf(storageClass, claim.spec);
+      if (storageClass === undefined || domain === undefined) continue;
+      // A zonal disk does not keep the pods on one node.
+      if (domain === "node" || this.#domainOf(this.#nodes.filter(hasFailed)) === "zone")
+        return {
+          kind: "sharedDisk",
+          claim: subjectOf(claim),
+          storageClass: storageClass.metadata.name,
+          domain,
+        };
+    }
+    return undefined;
   }
 
   /** Returns the nodes that pass all of the pod's rules, whatever else runs on them. */
@@ -170,13 +187,9 @@ export class Placements {
   }
 
   /** A provisioner is limited by `allowedTopologies`. Without one, the claim needs a PersistentVolume that exists. */
-  #claimTest({ storageClassName, volumeName }: ClaimSpec): NodeTest {
-    const storageClass = this.#objects
-      .get("StorageClass")
-      ?.filter((one) => one.kind === "StorageClass")
-      .find((one) =>
-        storageClassName === undefined ? one.isDefault : one.metadata.name === storageClassName,
-      );
+  #claimTest(claim: ClaimSpec): NodeTest {
+    const { storageClassName, volumeName } = claim;
+    const storageClass = this.#classOf(claim);
     if (storageClassName === "" || storageClass?.provisioner === "kubernetes.io/no-provisioner") {
       const volumes = (this.#objects.get("PersistentVolume") ?? [])
         .filter((one) => one.kind === "PersistentVolume")
@@ -192,6 +205,15 @@ export class Placements {
     return ({ labels }) =>
       terms.length === 0 ||
       terms.some((term) => term.every(({ key, values }) => values.includes(labels[key] ?? "")));
+  }
+
+  #classOf({ storageClassName }: ClaimSpec): StorageClass | undefined {
+    return this.#objects
+      .get("StorageClass")
+      ?.filter((object) => object.kind === "StorageClass")
+      .find(({ isDefault, metadata }) =>
+        storageClassName === undefined ? isDefault : metadata.name === storageClassName,
+      );
   }
 
   #claim(namespace: string, name: string | undefined) {

@@ -78,6 +78,27 @@ export function replicationOf(
   return isShare ? "allZones" : storageClass?.replication;
 }
 
+/** Returns the place to which a new volume of the class is known to be tied, if it is one node or one zone. */
+export function volumeScopeOf(storageClass: StorageClass, access: Access): "node" | "zone" | undefined {
+  const { provisioner } = storageClass;
+  if (isNodeLocal(provisioner)) return "node";
+  const isDisk = isCloudDisk(provisioner) || isAssumedProvisioner(provisioner);
+  return isDisk && replicationOf(storageClass, access) === undefined ? "zone" : undefined;
+}
+
+/** Whether the volumes are on one NFS server that only the settings of the provisioner name, as with nfs-subdir-external-provisioner. */
+export function hasUnnamedNfsServer(provisioner: string): boolean {
+  return NFS.test(provisioner) && !/\bcsi\b/.test(provisioner);
+}
+
+/**
+ * Whether the provisioner's only pod is itself the NFS server. The chart of kubernetes-sigs/nfs-ganesha-server-and-external-provisioner
+ * names it `cluster.local/RELEASE-nfs-server-provisioner`, and its docs/deployment.md allows one replica.
+ */
+export function isNfsServerPod(provisioner: string): boolean {
+  return /\bnfs-(?:server-provisioner|ganesha)\b/.test(provisioner);
+}
+
 export function needsNoAttach(provisioner: string): boolean {
   return isNodeLocal(provisioner) || NOT_ATTACHED.includes(provisioner) || NFS.test(provisioner);
 }

@@ -40,6 +40,7 @@ export function fieldOfRoot(root: Root, workload: string): BlamedField | undefin
     case "drawnTogether":
       return ofWorkload("podAffinity");
     case "sharedClaim":
+    case "sharedDisk":
       return ofWorkload("volumes");
     case "onePodService":
       return { object: root.service, setting: "spec.selector" };

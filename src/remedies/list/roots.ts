@@ -100,6 +100,11 @@ export const ROOT_REMEDIES: {
       fix("spanningStorage"),
       fix("replicatedStore"),
     ]),
+  sharedDisk: ({ claim, domain }) =>
+    fix(
+      "spanningStorage",
+      `move the claim ${nameText(claim)} to a file share that survives the loss of a ${domain}`,
+    ),
   lostApiEndpoint: () =>
     fix(
       "apiLoadBalancer",

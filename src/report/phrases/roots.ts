@@ -99,6 +99,8 @@ export function rootText(root: Root): string {
       return "its pod affinity keeps its pods in one place";
     case "sharedClaim":
       return `its pods share the ReadWriteOnce claim ${nameText(root.claim)}, which attaches to one node at a time`;
+    case "sharedDisk":
+      return `its pods share the claim ${nameText(root.claim)}, and the StorageClass ${root.storageClass} puts that volume ${root.domain === "zone" ? "in one zone" : "on one node"}`;
     case "onePodService":
       return `the selector of ${subjectText(root.service)} names one pod, so no other pod takes over its requests`;
     case "lostApiEndpoint":

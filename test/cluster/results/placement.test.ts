@@ -229,9 +229,40 @@ describe("why all pods of a workload were in centre a", () => {
     [["ReadWriteOnce"], [MOUNT], undefined],
   ])("is a claim with %j only if all of several pods mount it: case %#", (accessModes, specs, expected) => {
     expect(
-      new Placements(modelWith({ objects: parsed([claim({ accessModes })]) })).sharedClaim(specs.map(webPod)),
+      new Placements(modelWith({ objects: parsed([claim({ accessModes })]) })).sharedClaim(
+        specs.map(webPod),
+        inCentreA,
+      ),
     ).toEqual(expected);
   });
+
+  const onOneNode = ({ id }: TopologyNode): boolean => id === 0;
+  it.each([
+    [{ provisioner: "ebs.csi.aws.com" }, inCentreA, "zone"],
+    [{ provisioner: "ebs.csi.aws.com" }, onOneNode, undefined],
+    [{ provisioner: "rancher.io/local-path" }, onOneNode, "node"],
+    [{ provisioner: "rancher.io/local-path" }, inCentreA, "node"],
+    [{ provisioner: "disk.csi.azure.com", parameters: { skuName: "Premium_ZRS" } }, inCentreA, undefined],
+    [{ provisioner: "efs.csi.aws.com" }, inCentreA, undefined],
+  ])(
+    "is a ReadWriteMany claim if the class %j ties it to what failed: case %#",
+    (fields, hasFailed, domain) => {
+      const objects = parsed([
+        claim({ accessModes: ["ReadWriteMany"], storageClassName: "fast" }),
+        storageClass(fields),
+      ]);
+      expect(
+        new Placements(modelWith({ objects })).sharedClaim([webPod(MOUNT), webPod(MOUNT)], hasFailed),
+      ).toEqual(
+        domain && {
+          kind: "sharedDisk",
+          claim: "persistentvolumeclaim/shop/data",
+          storageClass: "fast",
+          domain,
+        },
+      );
+    },
+  );
 });
 
 describe("why a quorum was lost", () => {
