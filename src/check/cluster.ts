@@ -26,6 +26,7 @@ import { combined, type Guess } from "../scenario/init/part.ts";
 import { dependenciesPart } from "../scenario/init/parts/dependencies.ts";
 import { nodeAutoscalerPart } from "../scenario/init/parts/node-autoscaler.ts";
 import { zonesOfGroups } from "../scenario/init/parts/node-groups.ts";
+import { lenientPlaceholdersPart } from "../scenario/init/parts/placeholders.ts";
 import { trafficPart } from "../scenario/init/parts/traffic.ts";
 import { transientDataPart } from "../scenario/init/parts/transient-data.ts";
 import { INFRASTRUCTURE_PARTS, objectsOf } from "../scenario/init/starter.ts";
@@ -163,6 +164,7 @@ export function readObjects(documents: CheckInput["documents"]) {
 /** The trials choose their own timings, and the settings already say how to find applications. */
 const PARTS = [
   ...INFRASTRUCTURE_PARTS,
+  lenientPlaceholdersPart,
   nodeAutoscalerPart,
   dependenciesPart,
   transientDataPart,

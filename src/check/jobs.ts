@@ -17,6 +17,7 @@ import { scenarioName } from "../scenario/init/name.ts";
 import { combined, mergedFields, type Part } from "../scenario/init/part.ts";
 import { hasOwnControlPlane } from "../scenario/init/parts/control-plane.ts";
 import { nodeAutoscalerPart } from "../scenario/init/parts/node-autoscaler.ts";
+import { lenientPlaceholdersPart } from "../scenario/init/parts/placeholders.ts";
 import { timingsPart } from "../scenario/init/parts/timings.ts";
 import { trafficPart } from "../scenario/init/parts/traffic.ts";
 import { MANIFESTS_FOLDER } from "../scenario/init/snapshot.ts";
@@ -63,6 +64,7 @@ const NODES_PER_WORKER_START = 1500;
 /** Calls and the ingress controller are left out, so that a Service fails only for reasons of its own. */
 const PARTS: readonly Part[] = [
   ...INFRASTRUCTURE_PARTS,
+  lenientPlaceholdersPart,
   // The estimated nodes have capacity for every pod, so none would be launched.
   (facts) => (facts.knowsNodes ? nodeAutoscalerPart(facts) : {}),
   // Fixed times keep the findings about probes and preStop hooks independent of chance.

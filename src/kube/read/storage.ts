@@ -5,10 +5,23 @@
 
 import { formatQuantity } from "../../base/units/quantity.ts";
 import type { KubernetesObject } from "../api/objects.ts";
-import { ASSUMED_PROVISIONER, DISK_OR_SHARE_PROVISIONER, isSharedFileSystem } from "../api/provisioners.ts";
-import type { ClaimSpec, PersistentVolumeClaim } from "../api/storage.ts";
+import {
+  ASSUMED_PROVISIONER,
+  DISK_OR_SHARE_PROVISIONER,
+  isAssumedProvisioner,
+  isSharedFileSystem,
+  volumeScopeOf,
+} from "../api/provisioners.ts";
+import {
+  type AccessMode,
+  type ClaimSpec,
+  defaultClassOf,
+  type PersistentVolumeClaim,
+  type StorageClass,
+} from "../api/storage.ts";
 import type { ProviderName } from "../providers/table.ts";
-import { isWorkload, podSpecOf, workloadSize } from "../rules/workload-kinds.ts";
+import { topLevelObjects } from "../rules/snapshot/workloads.ts";
+import { isWorkload, podSpecOf, scaleTargetOf, subjectOf, workloadSize } from "../rules/workload-kinds.ts";
 
 /** A storage object that is needed but missing from the manifests. */
 export interface MissingStorage {
@@ -83,6 +96,13 @@ export function missingStorage(objects: readonly KubernetesObject[]): MissingSto
 const DEFAULT_CLASS = "standard";
 /** The class of the generated claims that must not get a file share from the default one. */
 const DISK_CLASS = "placeholder-disk";
+/** The class of the generated claims that must not get a disk from the default one. */
+const SHARE_CLASS = "placeholder-share";
+
+const SHARED: Pick<ClaimSpec, "accessModes" | "volumeMode"> = {
+  accessModes: ["ReadWriteMany"],
+  volumeMode: "Filesystem",
+};
 
 /**
  * Since 1.29, the built-in classes of an AKS cluster with several zones create zone-redundant disks
@@ -95,46 +115,53 @@ function isZoneRedundant(name: string, isDefault: boolean, provider: ProviderNam
 }
 
 /**
- * The built-in classes of AKS and GKE whose file shares are in one zone. With its real provisioner, a placeholder has that
- * provisioner's zonal default, which is a gap (storage-parameters.ts).
+ * Built-in classes whose volumes survive less than those of a placeholder, which therefore gets the real provisioner. The file
+ * shares of AKS and GKE are in one zone by default, which is a gap (storage-parameters.ts). A volume of k3s is on one node.
  */
-const ZONAL_SHARES = [
-  { names: /^azurefile(?:-csi)?(?:-premium)?$/, provisioner: "file.csi.azure.com" },
-  { names: /^(?:standard|premium|zonal)-rwx$/, provisioner: "filestore.csi.storage.gke.io" },
+const BUILT_IN_CLASSES = [
+  { names: /^azurefile(?:-csi)?(?:-premium)?$/, provisioner: "file.csi.azure.com", isForShares: true },
+  {
+    names: /^(?:standard|premium|zonal)-rwx$/,
+    provisioner: "filestore.csi.storage.gke.io",
+    isForShares: true,
+  },
+  { names: /^local-path$/, provisioner: "rancher.io/local-path", isForShares: false },
 ];
 
-/** The usual names of classes that have only disks, on EKS, AKS, GKE, DigitalOcean, Hetzner and k3s. */
+/** The usual names of classes that have only disks, on EKS, AKS, GKE, DigitalOcean and Hetzner. */
 const DISK_CLASSES =
-  /^(?:(?:ebs-)?(?:gp|io)[123](?:-.*)?|ebs(?:-.*)?|managed-(?:csi|premium)(?:-.*)?|.*-rwo|do-block-storage.*|hcloud-volumes|local-path)$/;
+  /^(?:(?:ebs-)?(?:gp|io)[123](?:-.*)?|ebs(?:-.*)?|managed-(?:csi|premium)(?:-.*)?|.*-rwo|do-block-storage.*|hcloud-volumes)$/;
 
 /**
  * Generates manifests for the missing storage: StorageClasses that provision a disk wherever the pod is scheduled, or a
- * file share for a ReadWriteMany claim; ReadWriteMany claims; and volumes that every node can reach.
+ * file share for a ReadWriteMany claim; claims; and volumes that every node can reach. `diskAccess` is the access mode of the
+ * missing claims that are taken for disks.
  */
 export function assumedStorage(
   objects: readonly KubernetesObject[],
   provider?: ProviderName,
+  diskAccess: AccessMode = "ReadWriteOnce",
 ): Readonly<Record<string, unknown>>[] {
   const missing = missingStorage(objects).map((entry) => entry.missing);
-  const claims = missing.flatMap((entry) => (entry.kind === "claim" ? [entry] : []));
+  const claims = missingClaims(objects);
   const classes = new Set(missing.flatMap((entry) => (entry.kind === "class" ? [entry.name] : [])));
   const hasDefault = objects.some((object) => object.kind === "StorageClass" && object.isDefault);
   const makesDefault = !hasDefault && missing.some(({ kind }) => kind === "defaultClass" || kind === "claim");
   if (makesDefault) classes.add(DEFAULT_CLASS);
-  const sharedClaims = claims.filter((claim) => podCountOn(claim, objects) > 1);
   const withShares = new Set([
     ...objects
       .flatMap(unboundClaimsOf)
       .filter(isSharedFileSystem)
       .flatMap(({ storageClassName }) => storageClassName ?? (makesDefault ? DEFAULT_CLASS : [])),
-    ...(makesDefault && sharedClaims.length > 0 ? [DEFAULT_CLASS] : []),
+    ...(makesDefault && claims.some(({ isShare }) => isShare) ? [DEFAULT_CLASS] : []),
+    SHARE_CLASS,
   ]);
-  // Nothing shows that a missing claim of a single pod is a share, and a share would hide the loss of its zone.
-  const onDisks =
-    makesDefault && withShares.has(DEFAULT_CLASS)
-      ? claims.filter((claim) => !sharedClaims.includes(claim))
-      : [];
-  if (onDisks.length > 0) classes.add(DISK_CLASS);
+  const classOf = ({ isShare }: MissingClaim): string | undefined => {
+    if (isShare) return hasDefault && hasDisksByDefault(objects) ? SHARE_CLASS : undefined;
+    const wouldGetShare = diskAccess === "ReadWriteMany" && makesDefault && withShares.has(DEFAULT_CLASS);
+    return wouldGetShare ? DISK_CLASS : undefined;
+  };
+  for (const name of claims.flatMap((claim) => classOf(claim) ?? [])) classes.add(name);
   return [
     ...[...classes].map((name) =>
       assumedClass(name, {
@@ -148,16 +175,43 @@ export function assumedStorage(
       kind: "PersistentVolumeClaim",
       metadata: { namespace: claim.namespace, name: claim.name },
       spec: {
-        accessModes: ["ReadWriteMany"],
+        accessModes: [claim.isShare ? "ReadWriteMany" : diskAccess],
         resources: { requests: { storage: "1Gi" } },
-        ...(onDisks.includes(claim) && { storageClassName: DISK_CLASS }),
+        ...(classOf(claim) !== undefined && { storageClassName: classOf(claim) }),
       },
     })),
     ...missing.flatMap((entry) => (entry.kind === "volume" ? [assumedVolume(entry.claim)] : [])),
   ];
 }
 
-function unboundClaimsOf(object: KubernetesObject): ClaimSpec[] {
+export interface MissingClaim {
+  readonly namespace: string;
+  readonly name: string;
+  /** Whether several pods mount it. Nothing shows that the claim of one pod is a share, which would hide the loss of its zone. */
+  readonly isShare: boolean;
+}
+
+export function missingClaims(objects: readonly KubernetesObject[]): MissingClaim[] {
+  return missingStorage(objects)
+    .flatMap(({ missing }) => (missing.kind === "claim" ? missing : []))
+    .map(({ namespace, name }) => ({ namespace, name, isShare: podCountOn(namespace, name, objects) > 1 }));
+}
+
+/** Whether the default class is known to give only disks, or has yet to be generated. */
+export function hasDisksByDefault(objects: readonly KubernetesObject[]): boolean {
+  const defaultClass = defaultClassOf(objects.filter((object) => object.kind === "StorageClass"));
+  return defaultClass === undefined || volumeScopeOf(defaultClass, SHARED) !== undefined;
+}
+
+/** Whether {@link assumedStorage} can have generated the class. */
+export function mayBePlaceholder({ metadata, provisioner }: StorageClass): boolean {
+  return (
+    isAssumedProvisioner(provisioner) ||
+    BUILT_IN_CLASSES.some((known) => known.names.test(metadata.name) && known.provisioner === provisioner)
+  );
+}
+
+export function unboundClaimsOf(object: KubernetesObject): ClaimSpec[] {
   if (object.kind === "PersistentVolumeClaim")
     return object.spec.volumeName === undefined ? [object.spec] : [];
   const volumes = podSpecOf(object)?.volumes ?? [];
@@ -166,17 +220,21 @@ function unboundClaimsOf(object: KubernetesObject): ClaimSpec[] {
   );
 }
 
-/** Returns the most pods of one workload that mount the claim. A backup Job often mounts the disk of another workload. */
-function podCountOn(
-  { namespace, name }: { readonly namespace: string; readonly name: string },
-  objects: readonly KubernetesObject[],
-): number {
-  const counts = objects
+/** Returns the most pods that mount the claim at once. A Job counts by itself, because a backup often mounts another workload's disk. */
+function podCountOn(namespace: string, name: string, objects: readonly KubernetesObject[]): number {
+  const autoscalers = objects.filter((object) => object.kind === "HorizontalPodAutoscaler");
+  const workloads = topLevelObjects(objects)
     .filter(isWorkload)
     .filter(({ metadata }) => metadata.namespace === namespace)
-    .filter(({ template }) => template.spec.volumes.some(({ claimName }) => claimName === name))
-    .map((workload) => workloadSize(workload) ?? Number.POSITIVE_INFINITY);
-  return Math.max(0, ...counts);
+    .filter(({ template }) => template.spec.volumes.some(({ claimName }) => claimName === name));
+  let [lasting, ofLargestJob] = [0, 0];
+  for (const workload of workloads) {
+    const autoscaler = autoscalers.find((object) => scaleTargetOf(object) === subjectOf(workload));
+    const count = autoscaler?.spec.maxReplicas ?? workloadSize(workload) ?? Number.POSITIVE_INFINITY;
+    if (workload.kind === "Job") ofLargestJob = Math.max(ofLargestJob, count);
+    else lasting += count;
+  }
+  return Math.max(lasting, ofLargestJob);
 }
 
 interface AssumedClass {
@@ -191,13 +249,14 @@ function assumedClass(
   { isDefault, hasShares, provider }: AssumedClass,
 ): Record<string, unknown> {
   const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
-  const ofShares =
-    ZONAL_SHARES.find(({ names }) => names.test(name))?.provisioner ?? DISK_OR_SHARE_PROVISIONER;
+  const builtIn = BUILT_IN_CLASSES.find(
+    ({ names, isForShares }) => names.test(name) && (hasShares || !isForShares),
+  );
   return {
     apiVersion: "storage.k8s.io/v1",
     kind: "StorageClass",
     metadata: { name, ...(isDefault && { annotations }) },
-    provisioner: hasShares ? ofShares : ASSUMED_PROVISIONER,
+    provisioner: builtIn?.provisioner ?? (hasShares ? DISK_OR_SHARE_PROVISIONER : ASSUMED_PROVISIONER),
     ...(isZoneRedundant(name, isDefault, provider) && { parameters: { skuName: "StandardSSD_ZRS" } }),
     volumeBindingMode: "WaitForFirstConsumer",
   };

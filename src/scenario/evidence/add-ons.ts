@@ -140,7 +140,7 @@ function serverIn(source: Field): string {
 }
 
 /** By provisioner: nfs-subdir-external-provisioner names its server, and the Ganesha provisioner is one itself. */
-function nfsProvisioners({ graph, configuration, resolve }: CompiledInput): Map<string, Host[]> {
+export function nfsProvisioners({ graph, configuration, resolve }: CompiledInput): Map<string, Host[]> {
   const entries = graph.running
     .filter((one) => runs(one, /nfs.*provisioner/))
     .flatMap((one) => {

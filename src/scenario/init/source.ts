@@ -227,7 +227,8 @@ function readManifests(
   const manifests = [
     ...entries,
     ...files.map(({ path }) => path),
-    ...existingPaths.map((path) => relative(out, path).replaceAll("\\", "/")),
+    // A file that the user names may also lie in a folder of the input.
+    ...new Set(existingPaths.map((path) => relative(out, path).replaceAll("\\", "/"))),
   ];
   const assumptions = [
     ...ofSources,

@@ -39,18 +39,18 @@ import { runTrial, TRIAL_US } from "./trial.ts";
 
 export const SCENARIO_FILE = "scenario.yaml";
 
-/** The parts without which the pods could not run. */
+/** The parts that describe the nodes and the control plane. */
 export const INFRASTRUCTURE_PARTS = [
   versionPart,
   providerPart,
   topologyPart,
   controlPlanePart,
   controlPlaneFlagsPart,
-  placeholdersPart,
 ];
 /** The parts that describe the cluster as it is. */
 export const CLUSTER_PARTS: readonly Part[] = [
   ...INFRASTRUCTURE_PARTS,
+  placeholdersPart,
   nodeAutoscalerPart,
   timingsPart,
   applicationsPart,

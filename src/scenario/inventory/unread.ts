@@ -19,6 +19,7 @@ import type { Need } from "./path.ts";
 import { type PlaceFinder, placeFinder } from "./places.ts";
 import { type Reach, ReachFinder } from "./reach.ts";
 import { type Reference, referenceInAnnotation, referencesOf, referencesOfJob } from "./references.ts";
+import { storageClassGaps } from "./storage-classes.ts";
 import { type StoreSetting, storeSettingsIn } from "./store-settings.ts";
 import { CLUSTER, type UnreadPart } from "./unread-part.ts";
 
@@ -114,6 +115,7 @@ export class UnreadInput {
       ...this.#clusters.flatMap(({ configuration }) =>
         storeSettingsIn(this.#input, configuration, [...jobs, ...configuration.setupJobs]).map(partOfSetting),
       ),
+      ...storageClassGaps(this.#input, (subject) => this.manifestOf(subject)),
       ...jobs.flatMap((job) =>
         referencesOfJob(job, namespaceOf(job), context).map((reference) =>
           gapAt({ reaches: [], ...reference }),

@@ -1,9 +1,10 @@
 /** Tests where the pods of a claim can run if its StorageClass is not in the input. */
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { BadInput } from "../../../src/experiments/input/bad-input.ts";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.ts";
 import { storageAssumptions } from "../../../src/kube/rules/storage-assumptions.ts";
 import { generateScenario } from "../../../src/scenario/init/generate.ts";
+import { storageClass } from "../../app/experiments/kubectl-output.ts";
 import { workload } from "./fixtures.ts";
 
 type Plain = Record<string, unknown>;
@@ -38,6 +39,10 @@ function generated(items: readonly Plain[]) {
       ({ text, decidesResult }) => decidesResult && /file share/.test(text),
     ),
     objects: compiled.model.objects,
+    deciding: starter.assumptions.flatMap(({ text, decidesResult }) => (decidesResult ? text : [])),
+    gaps: compiled.inventory?.entries.flatMap(({ standing, subject }) =>
+      standing === "deciding" ? subject : [],
+    ),
   };
 }
 
@@ -92,15 +97,94 @@ it("shares the ReadWriteMany claim of a class whose driver is unknown, and says 
   expect(storageAssumptions(objects)).toEqual([expect.stringMatching(/^ReadWriteMany volumes of .* netapp/)]);
 });
 
-it("takes a missing claim for a share only if several pods mount it", () => {
-  const { pending, objects } = generated([spread("media"), spread("ledger", 1)]);
-  expect(pending).toBe("");
-  expect(objects).toMatchObject(
-    expect.arrayContaining([
-      expect.objectContaining({ provisioner: "example.com/disk", isDefault: false }),
-      expect.objectContaining({ spec: expect.objectContaining({ storageClassName: "placeholder-disk" }) }),
-    ]),
+function mounting(name: string, claimName: string, kind = "Deployment"): Plain {
+  return workload(kind, name, 1, { volumes: [{ name: "data", persistentVolumeClaim: { claimName } }] });
+}
+
+function accessModesIn({ objects }: ReturnType<typeof generated>): Plain {
+  const claims = objects.filter((object) => object.kind === "PersistentVolumeClaim");
+  return Object.fromEntries(claims.map(({ metadata, spec }) => [metadata.name, spec.accessModes.join()]));
+}
+
+const GP3 = storageClass("gp3", "ebs.csi.aws.com", true);
+
+describe("a missing claim", () => {
+  it.each([[[]], [[GP3]]])(
+    "is a share only if several pods mount it, and init says which it is: case %#",
+    (classes) => {
+      const result = generated([
+        ...classes,
+        spread("media"),
+        spread("ledger", 1),
+        mounting("reader", "static"),
+        mounting("writer", "static"),
+      ]);
+      expect(accessModesIn(result)).toEqual({
+        media: "ReadWriteMany",
+        ledger: "ReadWriteOnce",
+        static: "ReadWriteMany",
+      });
+      expect(result).toMatchObject({ pending: "", gaps: [] });
+      expect(result.deciding.filter((text) => /claims/.test(text))).toEqual([
+        expect.stringMatching(/\(media and static\) are file shares/),
+        expect.stringMatching(/\(ledger\) are disks/),
+      ]);
+    },
   );
+
+  it("is a share if an autoscaler can add a second pod", () => {
+    const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" };
+    const autoscaler = {
+      apiVersion: "autoscaling/v2",
+      kind: "HorizontalPodAutoscaler",
+      metadata: { name: "web" },
+      spec: { scaleTargetRef, maxReplicas: 4 },
+    };
+    expect(accessModesIn(generated([mounting("web", "media"), autoscaler]))).toEqual({
+      media: "ReadWriteMany",
+    });
+  });
+
+  it("stays a disk if a Job mounts it too", () => {
+    const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "ledger" } }];
+    const template = {
+      spec: { restartPolicy: "Never", containers: [{ name: "main", image: "backup:1" }], volumes },
+    };
+    const backup = { apiVersion: "batch/v1", kind: "Job", metadata: { name: "backup" }, spec: { template } };
+    const result = generated([mounting("db", "ledger"), backup]);
+    expect([accessModesIn(result), result.pending]).toEqual([{ ledger: "ReadWriteOnce" }, ""]);
+  });
+});
+
+describe("with the classes of the cluster", () => {
+  const resultWith = (classes: readonly Plain[], storageClassName?: string) =>
+    generated([...classes, claim("media", "ReadWriteMany", { storageClassName }), spread("media")]);
+
+  it.each(["efs-sc", "gp2", "local-path"])("the class %s is a gap if it is not among them", (name) => {
+    expect(resultWith([GP3], name).gaps).toEqual([`storageclass//${name}`]);
+    expect(resultWith([], name).gaps).toEqual([]);
+  });
+
+  it("a guessed default class is a gap", () => {
+    expect(resultWith([storageClass("gp2", "ebs.csi.aws.com")]).gaps).toEqual(["storageclass//standard"]);
+  });
+
+  it.each([
+    ["cluster.local/nfs-subdir-external-provisioner", "files", true],
+    ["cluster.local/nfs-subdir-external-provisioner", "gp3", false],
+    ["efs.csi.aws.com", "files", false],
+  ])("the survival of %s decides for a claim of the class %s: %s", (provisioner, name, decides) => {
+    const { deciding } = resultWith([GP3, storageClass("files", provisioner)], name);
+    expect(deciding.some((text) => /NFS/.test(text))).toBe(decides);
+  });
+});
+
+it("puts a volume of the class local-path on one node", () => {
+  const { objects } = generated([
+    claim("media", "ReadWriteOnce", { storageClassName: "local-path" }),
+    spread("media", 1),
+  ]);
+  expect(objects).toContainEqual(expect.objectContaining({ provisioner: "rancher.io/local-path" }));
 });
 
 it.each([

@@ -89,6 +89,44 @@ it.each([
   expect([gapsWith({}), gapsWith({ [key]: spanningZones })]).toEqual([[`offPath parameters.${key}`], []]);
 });
 
+describe("the class of an NFS server", () => {
+  const SERVER_POD = "cluster.local/files-nfs-server-provisioner";
+  const gapsWith = (provisioner: string, user: string, patches: Shop["patches"] = {}) => {
+    const spec = {
+      accessModes: ["ReadWriteMany"],
+      storageClassName: "files",
+      resources: { requests: { storage: "1Gi" } },
+    };
+    const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "data" } }];
+    return gapsOf({
+      objects: [
+        { apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata: { name: "files" }, provisioner },
+        {
+          apiVersion: "v1",
+          kind: "PersistentVolumeClaim",
+          metadata: { name: "data", namespace: "shop" },
+          spec,
+        },
+      ],
+      patches: { [`Deployment/${user}`]: withPod({ volumes }), ...patches },
+    });
+  };
+
+  it("is a gap if the server is one pod, which decides on the path of an objective", () => {
+    expect(gapsWith(SERVER_POD, "web")).toEqual(["deciding provisioner"]);
+    expect(gapsWith(SERVER_POD, "reports")).toEqual(["offPath provisioner"]);
+    expect(gapsWith("cluster.local/nfs-subdir-external-provisioner", "web")).toEqual([]);
+  });
+
+  it("is no gap if the input has that pod", () => {
+    const server = withContainer({
+      image: "sig-storage/nfs-provisioner:v4",
+      args: [`-provisioner=${SERVER_POD}`],
+    });
+    expect(gapsWith(SERVER_POD, "web", { "Deployment/reports": server })).toEqual([]);
+  });
+});
+
 describe("a gap", () => {
   it("has its key, its place and a remedy, but not its value", () => {
     const { entries, unmodelled } = compiledShop({ patches: { "Service/web": MADE_UP } });
