@@ -91,8 +91,14 @@ const REPLICAS = renamed(APP + service(["db"]), "db-replicas");
 const PRIMARY = renamed(APP + service(["db"]) + caller("DB_URL"), "db-primary");
 const UNKNOWN = workload("web", { container: { envFrom: [{ configMapRef: { name: "missing" } }] } });
 
-const WITH_ACCOUNT =
+const WITHOUT_ROLE =
   APP.replace('"containers"', '"serviceAccountName":"own","containers"') + service(["http"]);
+const WITH_ACCOUNT =
+  WITHOUT_ROLE +
+  object("rbac.authorization.k8s.io/v1", "ClusterRoleBinding", "own", {
+    roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: "cluster-admin" },
+    subjects: [{ kind: "ServiceAccount", name: "own", namespace: "default" }],
+  });
 const webhookFor = (group: string) =>
   webhook("Fail").replace(
     '"sideEffects"',
@@ -167,6 +173,7 @@ describe("the importance of an outage", () => {
     ],
     ["a webhook for Ingresses", APP + service(["https"]) + webhookFor("networking.k8s.io"), "critical"],
     ["a controller", renamed(WITH_ACCOUNT, "backup-controller"), "warning controller"],
+    ["an application with a ServiceAccount", renamed(WITHOUT_ROLE, "order-controller"), "critical"],
     ["a controller that is called", renamed(WITH_ACCOUNT + caller("URL"), "game-controller"), "critical"],
     [
       "a controller with a webhook for pods",

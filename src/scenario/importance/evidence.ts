@@ -21,6 +21,7 @@ import { KNOWN_PRODUCTS } from "../../products/known-products.ts";
 import { imageName } from "../applications/data-stores.ts";
 import { anySign, MONITORING_NAME } from "../applications/signs.ts";
 import { PROXY_PROGRAMS } from "../balancers/registry.ts";
+import { hasControllerRoles, isKnownController } from "./controllers.ts";
 import type { ImportanceInput } from "./input.ts";
 import { type Use, usesByService } from "./users.ts";
 
@@ -208,12 +209,11 @@ export class Evidence {
     return this.#isOfControllerSystem(workload) || behind.every(runsDashboard);
   }
 
-  /** An application can be named like a controller too, but then has no use for a ServiceAccount of its own. */
   #isController(workload: string): boolean {
     const [object, spec] = [this.#objects.get(workload), this.#specOf(workload)];
     if (object === undefined || spec === undefined) return false;
     if (this.#isOfControllerSystem(workload)) return true;
-    const { name } = object.metadata;
+    const { name, namespace } = object.metadata;
     const isOnHost =
       spec.hostNetwork || spec.containers.some(({ ports }) => ports.some(({ hostPort }) => hostPort > 0));
     const account = this.#input.fields
@@ -223,12 +223,11 @@ export class Evidence {
     const isProxy = [name, ...spec.containers.slice(0, 1).map(({ image }) => imageName(image))].some(
       (one) => PROXY_NAME.test(one) && one !== METRICS_PROXY,
     );
+    if (!CONTROLLER_NAME.test(name) || isProxy || isOnHost) return false;
+    if (typeof account !== "string" || account === "default") return false;
     return (
-      CONTROLLER_NAME.test(name) &&
-      !isProxy &&
-      !isOnHost &&
-      typeof account === "string" &&
-      account !== "default"
+      isKnownController(object.metadata, spec) ||
+      hasControllerRoles({ namespace, name: account }, this.#input.manifests)
     );
   }
 
