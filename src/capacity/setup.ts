@@ -18,7 +18,6 @@ import { loadPolicy } from "../policies/load.ts";
 import { registryWith } from "../policies/registry.ts";
 import { assumedDisks } from "../scenario/compile/assumed-disks.ts";
 import { hasAssumedObjectives } from "../scenario/init/parts/objectives.ts";
-import { hasAssumedRequirements } from "../scenario/init/parts/worker-requirements.ts";
 import { isTopologyGuessed } from "../scenario/inventory/simulated.ts";
 import { hasSeveralClusters } from "../scenario/schema/clusters.ts";
 import type { Scenario } from "../scenario/schema/scenario.ts";
@@ -215,11 +214,10 @@ function placementOf(
   return new PlanClusters(model, options, parts);
 }
 
-/** The objectives and requirements that `seatrial init` assumed do not say what the user needs. */
+/** The objectives that `seatrial init` assumed do not say what the user needs. */
 function withoutAssumedObjectives(scenario: Scenario): Scenario {
-  const { requirements: _, ...withoutRequirements } = scenario.spec;
-  const spec = hasAssumedRequirements(scenario.spec) ? withoutRequirements : scenario.spec;
-  if (!hasAssumedObjectives(spec)) return { ...scenario, spec };
+  const { spec } = scenario;
+  if (!hasAssumedObjectives(spec)) return scenario;
   const kept = spec.assumptions?.filter(({ field, ignores }) => field === "plan" || ignores) ?? [];
   const assumptions = [
     { text: "the objective of init does not count until you edit its bound", field: "plan" },

@@ -36,6 +36,7 @@ export function missClause({ miss, measured }: MeasuredMiss, isOfPlacement = fal
       ? metricPhrase(definition, of)
       : metric;
   if (metric === "fullCapacity" && value === null) return `${name} does not get all its pods back${when}`;
+  if (metric === "timeWithoutPods" && value === null) return `${name} is left without a running pod${when}`;
   const reached = value === null ? "not" : `${closeAmountText(value, unit)} instead of`;
   return `the ${title} is ${reached} ${boundText(bound, unit)}${when}`;
 }

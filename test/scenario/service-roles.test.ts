@@ -4,7 +4,6 @@ import { present } from "../../src/base/assert.ts";
 import { NO_FILES, withTexts } from "../../src/kube/read/texts.ts";
 import { loadScenario } from "../../src/scenario/compile/compile.ts";
 import { hasAssumedObjectives } from "../../src/scenario/init/parts/objectives.ts";
-import { hasAssumedRequirements } from "../../src/scenario/init/parts/worker-requirements.ts";
 import { edited, init, service, workload } from "./init/fixtures.ts";
 
 interface Options {
@@ -270,17 +269,56 @@ it("a database gets an RPO objective although the Service of its replicas is aux
   expect(objectives).toEqual([`rto ${SUBJECT}web`, "rpo statefulset/default/pg"]);
 });
 
-it("an input without a Service gets requirements instead of an RTO, which cannot be measured", () => {
-  const workers = [app("single"), app("several", { replicas: 3 })].flatMap((objects) => objects.slice(0, 1));
-  const { spec, objectives } = open(init(workers));
-  expect(objectives).toEqual([]);
-  expect(spec.requirements?.except).toEqual([
-    { of: "deployment/default/several", harms: ["pending", "unreplaced"] },
+it("an input without a Service gets a bound on the time without pods, except for auxiliary workers", () => {
+  const workers = [app("mailer", { replicas: 3 }), app("db-backup")].flatMap((objects) =>
+    objects.slice(0, 1),
+  );
+  const { spec, roles } = open(init(workers));
+  expect(spec.objectives).toMatchObject([
+    { metric: "timeWithoutPods", of: "*", except: ["deployment/default/db-backup"] },
   ]);
-  expect(hasAssumedRequirements(spec)).toBe(true);
-  expect(
-    hasAssumedRequirements({ ...spec, requirements: { ...spec.requirements, allowPending: ["*"] } }),
-  ).toBe(false);
+  expect(roles.auxiliaryWorkers).toEqual(["deployment/default/db-backup"]);
+  expect(hasAssumedObjectives(spec)).toBe(true);
+});
+
+it.each([
+  ["pg-rw", "pg-rw"],
+  ["pg-ro", "pg-ro"],
+  ["elsewhere", "pg-rw"],
+])("beside workers that call %s, the Service that stands in for a database is %s", (calls, expected) => {
+  const cluster = manifest("postgresql.cnpg.io/v1", "Cluster", "pg", {
+    instances: 3,
+    storage: { size: "1Gi" },
+  });
+  const { roles } = open(init([...app("importer", { calls }).slice(0, 1), cluster]));
+  expect(roles.entry).toEqual([`${SUBJECT}${expected}`]);
+});
+
+it.each([
+  ["no role", undefined, undefined],
+  ["a role that only reads", { resources: ["pods"], verbs: ["get", "watch"] }, undefined],
+  ["a role for leader election", { resources: ["leases"], verbs: ["watch", "update"] }, undefined],
+  ["a role that watches and writes", { resources: ["orders"], verbs: ["watch", "update"] }, true],
+])("order-controller with a ServiceAccount and %s is auxiliary: %s", (_, rule, isAuxiliary) => {
+  const name = "order-controller";
+  const apiVersion = "rbac.authorization.k8s.io/v1";
+  const containers = [{ name: "main", image: "orders:1" }];
+  const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "Role", name };
+  const rbac = [
+    { apiVersion, kind: "Role", metadata: { name }, rules: [{ apiGroups: ["*"], ...rule }] },
+    {
+      apiVersion,
+      kind: "RoleBinding",
+      metadata: { name },
+      roleRef,
+      subjects: [{ kind: "ServiceAccount", name }],
+    },
+  ];
+  const controller = workload("Deployment", name, 1, { containers, serviceAccountName: name });
+  const { roles } = open(
+    init([...app("web", BALANCED), controller, service(name, name), ...(rule ? rbac : [])]),
+  );
+  expect(roles.internal.map((internal) => internal.isAuxiliary)).toEqual([isAuxiliary]);
 });
 
 it("a worker is auxiliary if it makes backups or is annotated so", () => {

@@ -17,6 +17,7 @@ import type { VitalPods } from "./pod-groups.ts";
 /** The metrics that a pod changes by staying Pending, even if it carries no load. */
 export const PENDING_METRICS: readonly string[] = [
   "fullCapacity",
+  "timeWithoutPods",
   "podsPending",
   "podsPendingMax",
   "podsPendingAtEnd",

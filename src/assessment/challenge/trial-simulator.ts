@@ -3,6 +3,7 @@
 import { present } from "../../base/assert.ts";
 import { isPending, ownerOf } from "../../base/metrics/bad-states.ts";
 import type { CompactRun, PodRow } from "../../base/metrics/replication.ts";
+import { POD_RETURN_METRICS } from "../../base/metrics/scenario-metrics.ts";
 import { boundedBy } from "../../base/objective-subjects.ts";
 import type { Micros } from "../../base/units/time.ts";
 import type { FailureModel } from "../../cluster/model/failures.ts";
@@ -116,7 +117,7 @@ export function resultsOfRun(version: Version, run: CompactRun): VersionResults 
  * lacks the time to full capacity if its placement has all pods of the workload outside the failure, and that is no miss.
  */
 function hasLostNoPod({ objective, met, judged, runs }: Verdict, { conditions = [] }: CompactRun): boolean {
-  if (objective.metric !== "fullCapacity" || met || judged === false || runs > 0) return false;
+  if (!POD_RETURN_METRICS.includes(objective.metric) || met || judged === false || runs > 0) return false;
   const isBounded = boundedBy(objective);
   return !conditions.some((row) => isPending(row) && isBounded(ownerOf(row)));
 }

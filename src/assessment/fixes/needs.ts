@@ -14,6 +14,7 @@ import { greatest } from "d3-array";
 import { ownerOf } from "../../base/metrics/bad-states.ts";
 import { type CauseRow, failedIn } from "../../base/metrics/causes.ts";
 import type { CompactRun } from "../../base/metrics/replication.ts";
+import { POD_RETURN_METRICS } from "../../base/metrics/scenario-metrics.ts";
 import { parseSubject } from "../../base/metrics/subject.ts";
 import { type Micros, SECOND } from "../../base/units/time.ts";
 import { failuresWith } from "../../cluster/model/failures.ts";
@@ -202,10 +203,11 @@ function drainNeeds({ conditions = [] }: CompactRun, node: string | undefined, {
   );
 }
 
-/** A workload can miss its time to full capacity without any failed request or bad state. */
+/** A workload can get its pods back too late without any failed request or bad state. */
 function latePodNeeds(run: CompactRun, subject: string | undefined, { verdicts }: VersionResults): Need[] {
   const missed = verdicts.filter(
-    (verdict) => verdict.objective.metric === "fullCapacity" && verdict.of === subject && isMissed(verdict),
+    (verdict) =>
+      POD_RETURN_METRICS.includes(verdict.objective.metric) && verdict.of === subject && isMissed(verdict),
   );
   return missed.flatMap(({ objective: { atMost = Infinity } }) => {
     const boundUs = Math.round(atMost * SECOND);

@@ -26,7 +26,8 @@ export function withInternalServices(
   { objectives, internalServices = [], auxiliaryWorkers = [] }: Requirements,
 ): readonly Reason[] {
   const onRequests = applying.filter(({ metric }) => REQUEST_METRICS.includes(metric));
-  if (onRequests.length === 0) return reasons;
+  const boundsWorkers = applying.some(({ metric }) => metric === "timeWithoutPods");
+  if (onRequests.length === 0 && !boundsWorkers) return reasons;
   const hasObjective = (subjects: readonly string[]): boolean =>
     objectives.some(
       (objective) => REQUEST_METRICS.includes(objective.metric) && boundsAny(objective, subjects),

@@ -20,6 +20,7 @@
  */
 
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.ts";
+import { POD_RETURN_METRICS } from "../../base/metrics/scenario-metrics.ts";
 import { boundsAny } from "../../base/objective-subjects.ts";
 import type { SimplificationName } from "../../base/simplification-names.ts";
 import { isDeepEqual } from "../../base/units/plain-data.ts";
@@ -263,6 +264,11 @@ function isRelevant(reason: Reason, outcome: PolicyOutcome, requirements: Requir
       return verdicts.some(isOnItsData) || !outcome.reasons?.some((other) => isBadStateOf(reason.of, other));
     case "uncoveredOutage":
       return !isBounded(reason, outcome, requirements);
+    case "noRunningPod":
+      // If an objective bounds that time, its verdict decides.
+      return !verdicts.some(
+        ({ of, objective }) => of === reason.of && POD_RETURN_METRICS.includes(objective.metric),
+      );
     case "atRisk":
       return isRequired(reason.objective, requirements);
     case "doubt":
@@ -310,10 +316,12 @@ function canHideMiss(
   const canHideLastingHarm =
     worstSeconds === undefined && metrics.some((metric) => RECOVERY_METRICS.includes(metric));
   if (canHideLastingHarm && mustRecover(outcome, recovery)) return true;
+  // What brings back all pods too early can do the same for the first.
+  const flattered = metrics.includes("fullCapacity") ? [...metrics, ...POD_RETURN_METRICS] : metrics;
   return objectivesUnder(outcome, objectives).some((objective) => {
     const allowsWorstCase = (objective.atMost ?? 0) >= (worstSeconds ?? Infinity);
     return (
-      isAbout(objective, metrics, subjects) &&
+      isAbout(objective, flattered, subjects) &&
       !allowsWorstCase &&
       !outcome.verdicts.some((verdict) => verdict.objective === objective && isMissed(verdict))
     );

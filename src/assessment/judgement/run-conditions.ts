@@ -10,12 +10,16 @@
  * label is WARN.
  */
 
+import { failureNameOf } from "../../base/failures/occurrence-names.ts";
 import { isQueueing, ownerOf } from "../../base/metrics/bad-states.ts";
 import type { ConditionName, ConditionRow } from "../../base/metrics/conditions.ts";
+import { isProviderRepair } from "../../base/metrics/outage-ends.ts";
+import type { FailureRow } from "../../base/metrics/replication.ts";
 import { parseSubject } from "../../base/metrics/subject.ts";
 import type { RolloutWait } from "../../base/metrics/wait-reasons.ts";
 import { sumOf } from "../../base/units/lists.ts";
 import { MINUTE, type Micros } from "../../base/units/time.ts";
+import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.ts";
 import { diagnoseStates } from "../../outages/diagnosis/states.ts";
 import type { StateDiagnosis } from "../../outages/diagnosis/types.ts";
 import type { OutageRun } from "../../outages/recovery-time.ts";
@@ -116,7 +120,7 @@ function badStatesIn(run: OutageRun, facts: TrialFacts): StateDiagnosis[] {
   );
 }
 
-/** Returns the workloads without traffic that end with no running pod. The RTO shows what becomes of the others. */
+/** Returns the workloads without traffic that have no running pod until a repair or the end. The RTO shows what becomes of the others. */
 function stoppedWorkloads(conditions: readonly ConditionRow[], run: OutageRun, facts: TrialFacts): string[] {
   const { placeholders = [] } = facts;
   // A StatefulSet does not replace the pod of a lost node, so it has the cause `waitsForNode` and no Pending pod.
@@ -127,13 +131,49 @@ function stoppedWorkloads(conditions: readonly ConditionRow[], run: OutageRun, f
         untilUs === null && (cause === "waitsForNode" || WAITS_FOR_REPAIR.includes(condition)),
     );
   const withTraffic = Object.values(run.backends ?? {}).flat();
-  return [...new Set(lastingWaits.map(({ of }) => of))].filter(
+  const atEnd = [...new Set(lastingWaits.map(({ of }) => of))].filter(
+    (workload) => runningFraction(workload, run, facts) === 0,
+  );
+  return [...new Set([...atEnd, ...stoppedUntilRepair(run, facts)])].filter(
     (workload) =>
       !withTraffic.includes(workload) &&
       !placeholders.includes(workload) &&
-      !isAllowedToWait(workload, run, facts) &&
-      runningFraction(workload, run, facts) === 0,
+      !isAllowedToWait(workload, run, facts),
   );
+}
+
+/**
+ * A repair that comes before the failure has settled shows nothing, because a replacement could still have started. If requests
+ * need the workload, the RTO of their Service shows the outage.
+ */
+function stoppedUntilRepair(run: OutageRun, facts: TrialFacts): string[] {
+  const awaitedRepair = ({ failure, atUs, endedUs, capacity, lostClusters }: FailureRow): boolean => {
+    if (endedUs === null || capacity?.firstPodUs === undefined || lostClusters) return false;
+    const { settlingUs = Infinity } =
+      facts.failures?.find(({ name }) => name === failureNameOf(failure)) ?? {};
+    const lengthUs = endedUs - atUs;
+    return (
+      lengthUs >= settlingUs &&
+      (capacity.firstPodUs ?? Infinity) >= lengthUs &&
+      !isProviderRepair(run, endedUs)
+    );
+  };
+  const rows = run.failures.filter(awaitedRepair);
+  const stoppedWithPeers = ({ workload, failure }: FailureRow): boolean =>
+    peersOf(workload, facts).every((peer) =>
+      rows.some((row) => row.workload === peer && row.failure === failure),
+    );
+  return rows
+    .filter(stoppedWithPeers)
+    .map(({ workload }) => workload)
+    .filter((of) => workloadKindOfSubject(of)?.size === "replicas" && !servesRequests(of, run, facts));
+}
+
+/** The workloads of one store or one Service, such as one for each zone, count together. The result includes `workload`. */
+function peersOf(workload: string, { simplifications }: TrialFacts): string[] {
+  const { stores, interchangeable = [] } = simplifications;
+  const groups = [...stores.map(({ workloads }) => workloads), ...interchangeable];
+  return [...new Set([workload, ...groups.filter((group) => group.includes(workload)).flat()])];
 }
 
 /** The pods of a CronJob may always wait after a failure, as they do when a replacement has preempted them. */
@@ -175,22 +215,16 @@ function servesRequests(workload: string, run: OutageRun, { simplifications }: T
 }
 
 /**
- * Returns the fraction of the workload's pods that runs at the end. The workloads of one store or one Service, such as one for
- * each zone, count together. It is undefined if the failures took none of its pods, or took its whole cluster.
+ * Returns the fraction of the pods of the workload and its peers that runs at the end. It is undefined if the failures took none
+ * of its pods, or took its whole cluster.
  */
-function runningFraction(
-  workload: string,
-  run: OutageRun,
-  { simplifications }: TrialFacts,
-): number | undefined {
+function runningFraction(workload: string, run: OutageRun, facts: TrialFacts): number | undefined {
   const podCounts = new Map(run.facts.workloadPods?.map(({ of, countBefore }) => [of, countBefore]));
   const podCount = podCounts.get(workload) ?? 0;
   const lostItsCluster = run.failures.some((row) => row.workload === workload && row.lostClusters);
   if (podCount === 0 || lostItsCluster) return undefined;
 
-  const { stores, interchangeable = [] } = simplifications;
-  const groups = [...stores.map(({ workloads }) => workloads), ...interchangeable];
-  const members = [...new Set([workload, ...groups.filter((group) => group.includes(workload)).flat()])];
+  const members = peersOf(workload, facts);
   // A run counts only the workloads that lost pods, so another member is taken to be as large as this one.
   const sizeOf = (member: string): number => podCounts.get(member) ?? podCount;
   const runningPods = sumOf(members, (member) => Math.max(0, sizeOf(member) - absentPods(member, run)));

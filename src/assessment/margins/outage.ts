@@ -5,6 +5,7 @@ import type { CauseRow } from "../../base/metrics/causes.ts";
 import { recoveryIn } from "../../base/metrics/outage-ends.ts";
 import type { CAPACITY_STAGES } from "../../base/metrics/recovery-breakdown.ts";
 import { type CompactRun, outageStartUs } from "../../base/metrics/replication.ts";
+import { POD_RETURN_METRICS } from "../../base/metrics/scenario-metrics.ts";
 import { sumOf } from "../../base/units/lists.ts";
 import { type Micros, SECOND } from "../../base/units/time.ts";
 import { DATA_METRICS } from "../../experiments/runner/objectives.ts";
@@ -39,7 +40,7 @@ export function outageIn(run: CompactRun, metric: string, subjects: readonly str
     return { run, services: [], causes: [], stages: [], losses, seconds: Math.max(0, ...losses.values()) };
   }
 
-  const services = metric === "fullCapacity" ? [] : boundedServices(run, isBounded);
+  const services = POD_RETURN_METRICS.includes(metric) ? [] : boundedServices(run, isBounded);
   const isAboutCapacity = services.length === 0 || metric === "podsPendingAtEnd";
   const recoveries: (readonly StageDuration[])[] = isAboutCapacity
     ? capacityRecoveries(run, isBounded)

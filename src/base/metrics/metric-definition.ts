@@ -66,7 +66,13 @@ export type ShowCondition = "always" | "withoutTraffic" | "ifNonZero";
  * asks for it.
  */
 export type OptionalMeasurement =
-  "latency" | "beforeFailure" | "isolationAudit" | "etcdWriteLatency" | "normalLatency" | "writeLatencyMax";
+  | "latency"
+  | "beforeFailure"
+  | "isolationAudit"
+  | "etcdWriteLatency"
+  | "normalLatency"
+  | "writeLatencyMax"
+  | "timeWithoutPods";
 
 export interface MetricDefinition {
   readonly unit: MetricUnit;

@@ -180,6 +180,11 @@ export function outageStartUs({
   return atUs + outageAfterUs;
 }
 
+/** Returns for how long the failure left the workload without a Ready pod, or null if that lasted to the end of the run. */
+export function withoutPodsUs({ capacity }: Pick<FailureRow, "capacity">): Micros | null {
+  return capacity?.firstPodUs === undefined ? 0 : capacity.firstPodUs;
+}
+
 export interface ServiceRecovery extends Pick<FailureRow, "outageAfterUs" | "isUnattributed"> {
   /** `service/NAMESPACE/NAME` */
   readonly of: string;
@@ -199,6 +204,8 @@ export interface CapacityLoss {
   readonly missingPods: number;
   /** The time from the fault until the last pod was back or replaced; null if some are still missing. */
   readonly fullUs: Micros | null;
+  /** Set if no Ready pod survived: the time from the fault until the workload had one again, or null if it never had. */
+  readonly firstPodUs?: Micros | null;
   /** The breakdown of `fullUs` into stages. */
   readonly spans: readonly StageSpan<CapacityStage>[];
 }

@@ -138,6 +138,16 @@ const WHOLE_RUN_METRICS = {
     show: { report: "always" },
     onlyAfterFailure: true,
   },
+  timeWithoutPods: {
+    unit: "s",
+    subjects: ["workload"],
+    label: "Time without a running pod",
+    description:
+      "The time from a failure that takes every Ready pod of a Deployment, ReplicaSet or StatefulSet until it has one again. It is 0 if a pod survives. With several failures, the longest counts. It is reported only for workloads that lost pods, and only if an objective, `primary` or `also` names it.",
+    better: "lower",
+    needs: "timeWithoutPods",
+    onlyAfterFailure: true,
+  },
 
   // Data
   rpo: {
@@ -638,3 +648,6 @@ function recoveryStage(label: string, event: string): MetricDefinition {
     onlyAfterFailure: true,
   };
 }
+
+/** The times until a workload that lost pods has all of them again, or one. */
+export const POD_RETURN_METRICS: readonly string[] = ["fullCapacity", "timeWithoutPods"];

@@ -207,6 +207,7 @@ export interface MetricsModel {
   readonly beforeFailure?: true;
   readonly skew?: true;
   readonly writeLatencyMax?: true;
+  readonly timeWithoutPods?: true;
   /** The patterns of the Services whose own RTO is reported, besides that of their workloads. */
   readonly rtoServices?: readonly string[];
   /** The workloads, priorities and ClusterQueues whose waits are reported besides those of the cluster. */

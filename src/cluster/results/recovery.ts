@@ -111,7 +111,8 @@ export class RecoveryTracker {
     const record = createOccurrence(this.#model, injected, now, leaderCentres);
     const { affectedNodes, workloads, byNode, byService } = record;
     for (const name of this.#trafficWorkloads) workloads.set(name, new WorkloadLoss(this.#becomesEndpoint));
-    for (const pod of livePods) {
+    const pods = [...livePods];
+    for (const pod of pods) {
       if (pod.node < 0 || !affectedNodes.has(pod.node)) continue;
       // A pod that is already terminating or finished is not lost to this failure.
       if (!isActive(pod)) continue;
@@ -123,6 +124,10 @@ export class RecoveryTracker {
     }
     this.#occurrences.push(record);
     this.#open.push(record);
+    for (const pod of pods) {
+      const loss = workloads.get(pod.workload);
+      if (loss !== undefined && !loss.lost.has(pod.id) && this.#isHealthy(pod)) loss.podWorks(0);
+    }
     this.#updateCentres(now);
     if (record.lostClusters.length > 0) this.#awaitTakeover(record, now);
   }
@@ -289,6 +294,7 @@ export class RecoveryTracker {
         loss?.boundAfterRepair(pod.id, repairedAfter(open));
       loss?.reach(pod.id, stage, now - open.atUs);
       if (loss === undefined || stage !== "started") continue;
+      loss.podWorks(now - open.atUs);
       loss.shortfallFellUs = now;
       if (--loss.shortfallMin <= 0) this.#checkShortfall(open, loss, now);
     }
@@ -309,16 +315,15 @@ export class RecoveryTracker {
   }
 
   #shortfallOf(loss: WorkloadLoss): number {
-    const disruptive = this.#open.filter(
-      (open) => open.endedUs === null && hasTraitOf(this.#model, open, "disruptsPods"),
-    );
-    const isHealthy = (pod: PodRecord): boolean =>
-      pod.ready &&
-      this.#canServe(pod) &&
-      isActive(pod) &&
-      !loss.lost.has(pod.id) &&
-      !disruptive.some((open) => hasTaken(open, pod));
+    const isHealthy = (pod: PodRecord): boolean => !loss.lost.has(pod.id) && this.#isHealthy(pod);
     return shortfallOf(this.#store, loss.owner, loss.lostNodes, isHealthy, loss.takeoverPods);
+  }
+
+  /** A pod on a failed node stays Ready in the API until the control plane notices the failure. */
+  #isHealthy(pod: PodRecord): boolean {
+    const hasDisrupted = (open: Occurrence): boolean =>
+      open.endedUs === null && hasTraitOf(this.#model, open, "disruptsPods") && hasTaken(open, pod);
+    return pod.ready && this.#canServe(pod) && isActive(pod) && !this.#open.some(hasDisrupted);
   }
 
   /** Without a readiness probe, a pod of a broken version is Ready, but it restores no capacity. */

@@ -27,6 +27,7 @@ import { RemainingCapacities } from "./remaining-capacity.ts";
 import { skewMetrics } from "./skew.ts";
 import { SplitBrains } from "./split-brains.ts";
 import { storeBreakdown, storeCause, storeHistory } from "./store-recovery.ts";
+import { timeWithoutPodsMetrics } from "./time-without-pods.ts";
 import { Usage } from "./usage.ts";
 import { schedulingWaitMetrics, waitHistograms, waitsBySubject } from "./waits.ts";
 
@@ -146,6 +147,7 @@ export class Trackers {
         ...jobMetrics(jobs),
         ...withRtosByFailure(recoveryMetrics([...failures, ...harmless], horizonUs), blame, servicesOf),
         ...withRtosByFailure(this.#serviceRtos([...failures, ...harmless]), blame, (service) => [service]),
+        ...(this.#model.metrics.timeWithoutPods ? timeWithoutPodsMetrics(failures, horizonUs) : []),
         ...[...podGroups].flatMap(([of, waits]) => schedulingWaitMetrics(of, waits)),
         ...[...jobGroups].flatMap(([of, waits]) => jobWaitMetrics(of, waits)),
       ],

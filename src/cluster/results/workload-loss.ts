@@ -51,6 +51,8 @@ export class WorkloadLoss {
   #notNeededUs: Micros | undefined;
   /** The lost pods whose containers have stopped, with the time at which they started again, if they have. */
   readonly #restartedUs = new Map<number, Micros | undefined>();
+  /** When the workload first had a Ready pod after the fault. It is 0 if one survived. */
+  #firstPodUs: Micros | undefined;
   /** The controller of a lost pod, and the nodes of all of them. */
   owner: PodOwner = { kind: "None" };
   readonly lostNodes = new Set<number>();
@@ -82,6 +84,11 @@ export class WorkloadLoss {
     if (pod.ready && pod.services.length > 0) this.lostEndpoints.add(pod.id);
   }
 
+  /** Records that a pod of the workload is Ready and works, whether or not it is the successor of a lost one. */
+  podWorks(atUs: Micros): void {
+    this.#firstPodUs = Math.min(atUs, this.#firstPodUs ?? atUs);
+  }
+
   /** Stops counting as lost the pods that stayed Ready and were not deleted. */
   excludeReadyPods(): void {
     for (const pod of [...this.lost.values()]) {
@@ -105,6 +112,7 @@ export class WorkloadLoss {
    */
   markReturned(pod: PodRecord, atUs: Micros | undefined, repairedUs: Micros | undefined): void {
     this.lost.delete(pod.id);
+    this.podWorks(atUs ?? 0);
     const isInService = this.lostEndpoints.has(pod.id) || !this.#becomesEndpoint(pod);
     this.#endpointSettled(pod.id);
     if (![...this.lost.values()].some((other) => other.node === pod.node)) this.nodes.delete(pod.node);
@@ -241,7 +249,7 @@ export class WorkloadLoss {
           : [{ stage: "takenOver", atUs }],
         atUs,
       );
-      return { lostPods: this.#lostPods, missingPods: 0, fullUs: atUs, spans };
+      return { lostPods: this.#lostPods, missingPods: 0, fullUs: atUs, ...this.#stop(atUs), spans };
     }
     // Without a shortfall, a successor that is Ready but not yet an endpoint still counts as missing.
     const missingPods = Math.min(this.#missing(), Math.max(1, shortfall)) + this.#lostBarePods;
@@ -251,8 +259,16 @@ export class WorkloadLoss {
       lostPods: this.#lostPods,
       missingPods,
       fullUs,
+      ...this.#stop(fullUs),
       spans: fullUs === null ? [] : spansUpTo([...leaders, ...milestones], fullUs),
     };
+  }
+
+  /** A workload that no longer wants any pod stops lacking one at `fullUs`. */
+  #stop(fullUs: Micros | null): Pick<CapacityLoss, "firstPodUs"> {
+    const firstPodUs = Math.min(this.#firstPodUs ?? Infinity, fullUs ?? Infinity);
+    if (firstPodUs === 0) return {};
+    return { firstPodUs: firstPodUs === Infinity ? null : firstPodUs };
   }
 
   #missing(): number {

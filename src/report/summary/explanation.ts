@@ -388,9 +388,12 @@ function stateExplanation(of: string | undefined, sources: FactSources): Explana
   if (fact?.diagnosis)
     return { cause: [fact.cause?.sentence ?? fact.diagnosis.reason], ...remedyOf(fact.diagnosis) };
   const isWhole = of === undefined || of === "cluster";
+  const conditions = conditionFacts(sources);
+  // The stage at which a bound ran out does not say why a pod never gets a replacement.
+  const unreplaced = conditions.filter(({ condition }) => condition === "notReplaced");
   // Pods that have only begun to wait have no diagnosis, but the scheduler's message says why they do.
   const { sentences } =
-    [...expiryFacts(sources), ...conditionFacts(sources)].find((one) =>
+    [...unreplaced, ...expiryFacts(sources), ...conditions].find((one) =>
       isWhole ? one.condition === "unscheduled" : one.of === of,
     ) ?? {};
   const remedy = lateCapacityRemedy(sources, of);

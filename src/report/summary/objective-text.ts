@@ -5,6 +5,7 @@ import { selectorsText } from "../../base/failures/failure-selectors.ts";
 import { partsOfName } from "../../base/failures/occurrence-names.ts";
 import { METRICS } from "../../base/metrics/metric-table.ts";
 import { boundText, percentText, preciseValueText, shortBoundText } from "../../base/metrics/metric-text.ts";
+import { POD_RETURN_METRICS } from "../../base/metrics/scenario-metrics.ts";
 import { exceptionText } from "../../base/objective-subjects.ts";
 import type { TopologyTerms } from "../../base/topology-terms.ts";
 import { sumOf } from "../../base/units/lists.ts";
@@ -173,6 +174,8 @@ function valueText({ objective, value, worst, unit }: ObjectiveMeasurement, last
   if (value === null) {
     if (DATA_METRICS.includes(objective.metric)) return "all data";
     if (worst === null) return "unknown (a run ended first)";
+    if (POD_RETURN_METRICS.includes(objective.metric) && worst.value > bound)
+      return `more than ${text(worst.value)}`;
     return `unknown after ${text(worst.value)}`;
   }
   if (worst === null || text(worst.value) === text(value)) return text(value);

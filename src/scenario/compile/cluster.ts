@@ -270,6 +270,7 @@ export function compileCluster(
       ...(namedMetrics(spec).some(isSkew) ? { skew: true } : {}),
       ...(needsMeasurement(namedMetrics(spec), "normalLatency") ? { normalLatency: true } : {}),
       ...(needsMeasurement(namedMetrics(spec), "writeLatencyMax") ? { writeLatencyMax: true } : {}),
+      ...(needsMeasurement(namedMetrics(spec), "timeWithoutPods") ? { timeWithoutPods: true } : {}),
     },
     ...compileDescheduler(spec.descheduler, written.deschedulerPolicies, objects, context),
     ...(cronJobs.length === 0 ? {} : { cronJobs }),

@@ -40,6 +40,10 @@ interface ServiceFacts extends RankedService {
   readonly hasObjective: boolean;
   readonly passesEntryPoint: boolean;
   readonly isCalled: boolean;
+  /** Whether the settings of a workload, with or without traffic, name this very Service. */
+  readonly isAddressed: boolean;
+  /** Whether its requests need the primary of a store. */
+  readonly leadsToPrimary: boolean;
   /** Whether it selects an ingress controller or a gateway. */
   readonly isProxy: boolean;
   /** The Services that its requests need, directly or through others. */
@@ -47,7 +51,8 @@ interface ServiceFacts extends RankedService {
 }
 
 export function serviceRolesOf(input: CompiledInput): ServiceRoles {
-  if (input.model.traffic.length === 0) return { entry: [], internal: [] };
+  const { traffic, metrics } = input.model;
+  if (traffic.length === 0 && !metrics.timeWithoutPods) return { entry: [], internal: [] };
   const importance = importanceInputOf(input);
   const evidence = new Evidence(importance);
   const all = servicesIn(input, importance, evidence);
@@ -82,6 +87,15 @@ export function serviceRolesOf(input: CompiledInput): ServiceRoles {
   };
 }
 
+/** For an input in which no Service has traffic, so that every workload is a worker. */
+export function auxiliaryWorkersOf(input: CompiledInput): string[] {
+  const importance = importanceInputOf(input);
+  const evidence = new Evidence(importance);
+  return input.graph.running
+    .map(subjectOf)
+    .filter((worker) => isAuxiliaryWorker(worker, importance, evidence));
+}
+
 /** A backup that is late harms no request. */
 const BACKUP_NAME = /(?:^|-)backups?$/;
 
@@ -106,8 +120,8 @@ function entryServicesIn(all: readonly ServiceFacts[]): ServiceFacts[] {
     stateless.filter(({ isListed, passesEntryPoint }) => isListed && passesEntryPoint),
     stateless.filter(({ isCalled, level }) => !isCalled && level !== "background"),
     stateless,
-    // The input installs nothing but a store or a tool.
-    relevant,
+    // The input installs nothing but workers, stores and tools.
+    relevant.filter((service) => isMainService(service, relevant)),
     all,
   ];
   const chosen = choices.find((services) => services.length > 0) ?? [];
@@ -116,6 +130,15 @@ function entryServicesIn(all: readonly ServiceFacts[]): ServiceFacts[] {
   const proxies = hasRoutes ? [] : relevant.filter(({ isProxy, isExposed }) => isProxy && isExposed);
   const counted = new Set([...chosen, ...proxies]);
   return all.filter((service) => counted.has(service) || service.level === "critical");
+}
+
+/** Of several Services for the same pods, those that workloads address count, or else that of the primary. */
+function isMainService(service: ServiceFacts, all: readonly ServiceFacts[]): boolean {
+  const siblings = all.filter(({ workloads }) =>
+    workloads.some((workload) => service.workloads.includes(workload)),
+  );
+  if (siblings.some(({ isAddressed }) => isAddressed)) return service.isAddressed;
+  return service.leadsToPrimary || !siblings.some(({ leadsToPrimary }) => leadsToPrimary);
 }
 
 function backendsOf({ backends }: RouteRule): string[] {
@@ -154,6 +177,10 @@ function servicesIn(input: CompiledInput, importance: ImportanceInput, evidence:
   );
   const isStore = (service: string): boolean =>
     (backends.get(service) ?? []).some((workload) => stores.has(workload));
+  const primaryServices = (model.applications ?? [])
+    .flatMap(({ services }) => services)
+    .filter(({ needs }) => needs === "primary")
+    .map(({ namespace, name }) => serviceSubject({ namespace, service: name }));
   const traffic = Map.groupBy(model.traffic, serviceSubject);
   return [...traffic].map(([of, entries]): ServiceFacts => {
     const workloads = backends.get(of) ?? [];
@@ -179,6 +206,8 @@ function servicesIn(input: CompiledInput, importance: ImportanceInput, evidence:
       passesEntryPoint:
         model.network.entryPoints !== undefined && entries.some(({ inCluster }) => !inCluster),
       isCalled: workloads.some((workload) => calledWorkloads.has(workload)),
+      isAddressed: evidence.callersOf(of).length > 0,
+      leadsToPrimary: primaryServices.includes(of),
       isStore: isStore(of),
       isProxy: workloads.some((workload) => proxies.has(workload)),
       needs,

@@ -193,7 +193,7 @@ describe("what init says that it cannot know", () => {
     const items = [...app("web"), workload("Deployment", "mailer", 1), service("typo", "wbe")];
     expect(assumed(items, /without a Service|select no pods/)).toEqual([
       expect.stringMatching(/select no pods: default\/typo$/),
-      expect.stringMatching(/do not count: default\/mailer$/),
+      expect.stringMatching(/without a Service: default\/mailer$/),
     ]);
   });
 

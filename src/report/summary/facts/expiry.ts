@@ -1,7 +1,8 @@
 /** What was still in the way when a missed bound on a recovery time ran out. */
 
 import { isMissed } from "../../../assessment/judgement/judge.ts";
-import type { FailureRow } from "../../../base/metrics/replication.ts";
+import { type FailureRow, withoutPodsUs } from "../../../base/metrics/replication.ts";
+import { POD_RETURN_METRICS } from "../../../base/metrics/scenario-metrics.ts";
 import { durationText } from "../../../base/units/duration-text.ts";
 import { type Micros, SECOND } from "../../../base/units/time.ts";
 import { capitalised, nameText, subjectText } from "../../../base/words.ts";
@@ -26,6 +27,12 @@ const BOUNDS = [
     lengthOf: ({ capacity, atUs }: FailureRow, endUs: Micros): Micros =>
       capacity?.lostPods ? (capacity.fullUs ?? endUs - atUs) : 0,
   },
+  {
+    metric: "timeWithoutPods",
+    goal: "get a running pod",
+    expiryOf: capacityExpiry,
+    lengthOf: (row: FailureRow, endUs: Micros): Micros => withoutPodsUs(row) ?? endUs - row.atUs,
+  },
 ];
 
 export function expiryFacts(sources: FactSources): Fact[] {
@@ -37,9 +44,11 @@ export function expiryFacts(sources: FactSources): Fact[] {
   });
 }
 
-/** Returns the remedy for a workload that missed its bound on the time to full capacity, as a sentence, or "". */
+/** Returns the remedy for a workload that missed its bound on the return of its pods, as a sentence, or "". */
 export function lateCapacityRemedy(sources: FactSources, workload: string | undefined): string {
-  const missed = missedBounds(sources).find(({ metric, of }) => metric === "fullCapacity" && of === workload);
+  const missed = missedBounds(sources).find(
+    ({ metric, of }) => POD_RETURN_METRICS.includes(metric) && of === workload,
+  );
   const advice = missed === undefined ? "" : adviceForLatePods(missed.expiry);
   return advice === "" ? "" : `${capitalised(advice)}.`;
 }

@@ -125,11 +125,19 @@ function usualMetrics(sources: FactSources): MetricRef[] {
   return [
     ...requests,
     ...jobs,
+    ...longestWithoutPods(sources),
     ...(capacity ? [{ metric: "fullCapacity", of: capacity.of }] : []),
     ...firstNonZero("deviceAllocationMean", results.subjects("deviceAllocationMean")),
     ...firstNonZero("utilisationAtEnd", results.subjects("utilisationAtEnd").filter(isGpu)),
     ...firstNonZero("cost", ["cluster"]),
   ];
+}
+
+/** A value of 0 is shown too, because it says that every workload keeps running. */
+function longestWithoutPods({ results }: FactSources): MetricRef[] {
+  const names = results.subjects("timeWithoutPods").map((of) => ({ metric: "timeWithoutPods", of }));
+  const worstOf = (name: MetricRef): number => results.spread(name)?.worst.value ?? 0;
+  return names.toSorted((a, b) => worstOf(b) - worstOf(a)).slice(0, 1);
 }
 
 /** The store whose RPO matters most. */

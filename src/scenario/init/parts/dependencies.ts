@@ -115,7 +115,7 @@ function assumedAbsent(
     ...stated(
       workloadsWithoutService(graph).map(nameOf),
       "workload.defaultTraffic",
-      (list) => `outages of workloads without a Service do not count: ${list}`,
+      (list) => `no request needs the workloads without a Service: ${list}`,
     ),
   ];
 }

@@ -1,0 +1,46 @@
+/** A workload without traffic that a failure leaves without any running pod. */
+import { describe, expect, it } from "vitest";
+import { app } from "../../outages/company.ts";
+import { resultOf, rto, specOf, spread, ZONE } from "../challenge/support.ts";
+
+const WORKER = "deployment/default/worker";
+const WEB = app("web", 3, { pod: spread("web", ZONE, "DoNotSchedule") });
+const PINNED = app("worker", 2, { pod: { nodeSelector: { [ZONE]: "a" } } }).slice(0, 1);
+const SPREAD = app("worker", 3, { pod: spread("worker", ZONE, "DoNotSchedule") }).slice(0, 1);
+const bound = (atMost: string) => ({ metric: "timeWithoutPods", of: WORKER, atMost, over: "worst" });
+
+async function answerOf(workers: readonly object[], objectives: readonly object[], repairAfter = "15m") {
+  const failures = [{ name: "a-lost", kind: "power", scope: { centre: "a" }, at: "3m", for: repairAfter }];
+  const more = { horizon: "30m", failures, objectives: [rto("deployment/default/web"), ...objectives] };
+  const spec = specOf([...WEB, ...workers], more, {}, { a: 1, b: 1, c: 1 });
+  return (await resultOf(spec, { replications: 1, challenge: false })).answer;
+}
+
+describe("a worker without an objective", () => {
+  it("gives a warning if it has no running pod until the repair", async () => {
+    const { verdict, judgement } = await answerOf(PINNED, []);
+    expect(verdict.status).toBe("warn");
+    expect(judgement.reasons).toMatchObject([{ kind: "noRunningPod", of: WORKER }]);
+  });
+
+  it("passes if one of its pods survives", async () => {
+    expect((await answerOf(SPREAD, [])).verdict.status).toBe("pass");
+  });
+
+  it("passes if the repair comes before a replacement could have started", async () => {
+    expect((await answerOf(PINNED, [], "2m")).verdict.status).toBe("pass");
+  });
+});
+
+describe("an objective on the time without pods", () => {
+  it.each([
+    ["15m", "fail"],
+    ["20m", "pass"],
+  ])("of %s gives %s if the pods wait for a repair after 15m", async (atMost, status) => {
+    expect((await answerOf(PINNED, [bound(atMost)])).verdict.status).toBe(status);
+  });
+
+  it("of 0s is met if a pod survives, although another waits for the repair", async () => {
+    expect((await answerOf(SPREAD, [bound("0s")])).verdict.status).toBe("pass");
+  });
+});
