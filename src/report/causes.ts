@@ -7,7 +7,13 @@ import { type CauseKindName, causeKind } from "../base/metrics/cause-kinds.ts";
 import { type CauseRow, EFFECTS, failedIn } from "../base/metrics/causes.ts";
 import { amountText } from "../base/metrics/metric-text.ts";
 import type { Replication } from "../base/metrics/replication.ts";
-import { clusterObjectKey, type ObjectLines, placeOfSetting, storeKey } from "../base/metrics/settings.ts";
+import {
+  clusterObjectKey,
+  guessedZoneKey,
+  type ObjectLines,
+  placeOfSetting,
+  storeKey,
+} from "../base/metrics/settings.ts";
 import { isPlacedStore } from "../base/metrics/subject.ts";
 import { durationText } from "../base/units/duration-text.ts";
 import { MINUTE, type Micros, SECOND } from "../base/units/time.ts";
@@ -180,7 +186,8 @@ function rank(rows: readonly RunRow[], total: number, runs: readonly Run[], line
     .concat(
       shortage ? ` (${shortageText(shortage)}${shortage.defaultLimit ? ", their CPU limit" : ""})` : "",
     );
-  const notes = [main.note ?? "", reasonText(diagnosis)];
+  const guess = guessedZoneTexts(main, lines);
+  const notes = [main.note ?? "", reasonText(diagnosis), guess?.note ?? ""];
   const alsoAffected = [
     others.length === 0 ? "" : `the same kind of problem affected ${listText(others)}`,
     otherClusters.length === 0
@@ -214,9 +221,30 @@ function rank(rows: readonly RunRow[], total: number, runs: readonly Run[], line
     ]),
     alsoAffected: sentencesOf(alsoAffected),
     when: whenText(periods),
-    setting: diagnosis.field?.setting ?? "",
-    location: locationText(diagnosis.field, lines, main.cluster),
-    remedy: matters ? sentencesOf(withMoreCores(remediesFor(main, diagnosis), diagnosis)) : "",
+    setting: guess ? "external" : (diagnosis.field?.setting ?? ""),
+    location: guess?.location ?? locationText(diagnosis.field, lines, main.cluster),
+    remedy: matters
+      ? sentencesOf(guess?.remedies ?? withMoreCores(remediesFor(main, diagnosis), diagnosis))
+      : "",
+  };
+}
+
+/** The outage of a store whose zone `init` has guessed may not happen in the real system, so the guess is the first thing to check. */
+function guessedZoneTexts(
+  { object, facts }: RunRow,
+  lines: ObjectLines,
+): { note: string; remedies: string[]; location: string } | undefined {
+  const entry = lines[guessedZoneKey(object)];
+  const line = entry?.lines.external;
+  const hasLostZone = facts?.outage === "tooFewMembers" || facts?.outage === "membersCutOff";
+  if (entry === undefined || line === undefined || !hasLostZone) return undefined;
+  return {
+    note: "its single zone is a guess of init, because manifests do not show a standby",
+    remedies: [
+      `if ${subjectText(object)} has a standby in another zone, add that zone to its entry in spec.external`,
+      "otherwise, give it one",
+    ],
+    location: sourcePlaceText({ file: entry.files?.external ?? entry.file, line }),
   };
 }
 

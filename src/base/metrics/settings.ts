@@ -100,6 +100,7 @@ export const SETTINGS = {
   "check.service": undefined,
   "topology.routing": undefined,
   "workload.calls": undefined,
+  external: undefined,
   "load_balancing.cross_zone.enabled": undefined,
 } as const satisfies Record<string, FieldPlace | undefined>;
 
@@ -141,6 +142,11 @@ export function storeKey(subject: string): string {
 /** The key of an inferred call in the scenario. Without `caller`, it stands for all calls to the Service. */
 export function callKey(service: string, caller = "*"): string {
   return `call:${caller}:${service}`;
+}
+
+/** The key of an entry of `spec.external` whose single zone is still a guess of `init`. */
+export function guessedZoneKey(subject: string): string {
+  return `guessedZone:${subject}`;
 }
 
 /** Stands for the subject in the `storeKey` of one of a store's backups, or of its delayed replica. */

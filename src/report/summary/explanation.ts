@@ -199,11 +199,12 @@ function outageExplanation(
   if (service === undefined) return undefined;
   const { recovery, failedRequests } = service;
   const run = results.run((recovery?.worst.value && !wasDown ? recovery : failedRequests).worst.replication);
-  const causeWith = (expiry?: ReturnType<typeof missedRtoExpiry>): RankedCause | undefined =>
-    decidingCauses(rankCauses(run ? [run] : [], service.of, input.settingLines, expiry))[0];
+  const causesWith = (expiry?: ReturnType<typeof missedRtoExpiry>): RankedCause[] =>
+    decidingCauses(rankCauses(run ? [run] : [], service.of, input.settingLines, expiry));
   // What remained when the RTO ran out may have ended since, and then does not explain why the Service never recovers.
-  const lasting = isUnrecovered(service) ? causeWith() : undefined;
-  const cause = lasting?.isOngoing && !lasting.isOverload ? lasting : causeWith(missedRtoExpiry(sources));
+  const [lasting] = isUnrecovered(service) ? causesWith() : [];
+  const [cause, later] =
+    lasting?.isOngoing && !lasting.isOverload ? [lasting] : causesWith(missedRtoExpiry(sources));
   if (run === undefined || cause === undefined) return undefined;
   const outcome = outcomeIn(sources);
   const refusals = outcome ? refusalSentences(outcome) : [];
@@ -239,6 +240,9 @@ function outageExplanation(
   const risk = witnessed?.isEvenlySpread ? undefined : witnessed;
   const hasOneCopy = input.dataStorages?.some((one) => one.of === culprit && one.hasOneCopy);
   const loss = hasOneCopy && isUnrecovered(service) ? lossExplanation(culprit, sources) : undefined;
+  const needsRepair = outcome?.rows.some((row) => row.of === service.of && row.rto?.course === "untilRepair");
+  // The wait for the repair is not the fault of an object that had recovered before it.
+  const awaited = needsRepair && later?.objects[0] !== culprit ? later : undefined;
   const sentences = [
     ...(needsEtcd ? etcd.cause : []),
     ...refusals,
@@ -246,6 +250,7 @@ function outageExplanation(
     ...(needsEtcd && refusals.length > 0 ? [] : own),
     ...(loss?.cause ?? []),
     risk ? circumstanceSentence(risk) : "",
+    awaited ? `In addition, ${awaited.clause}. ${awaited.note}`.trim() : "",
     isUnrecovered(service)
       ? stuckPodSentence(cause, run.conditions)
       : lengthSentence(service, cause, outcome, sources),
@@ -253,7 +258,6 @@ function outageExplanation(
     ...neverScheduledFacts(sources).flatMap((fact) => fact.sentences ?? []),
   ].filter((text) => text !== "");
   // An earlier start does not help a runbook that has not ended the outage at all, and has stopped at a step.
-  const needsRepair = outcome?.rows.some((row) => row.of === service.of && row.rto?.course === "untilRepair");
   const needsRunbook = (needsRepair || isUnrecovered(service)) && cause.roots.includes("needsRunbook");
   const remedy = needsRunbook && outcome ? wayBackRemedy(outcome) : undefined;
   const hasReason = sentences[1] === cause.note && ({ hasReason: true } as const);

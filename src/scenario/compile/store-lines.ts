@@ -2,6 +2,7 @@
 
 import {
   copyKey,
+  guessedZoneKey,
   type Setting,
   type SettingLines,
   settingLinesOf,
@@ -40,6 +41,11 @@ export function storeLines(spec: ScenarioSpec, place: Place): Record<string, Set
     if (delayedReplica !== undefined)
       add(copyKey(of, { kind: "delayedReplica" }), ["data", index, "delayedReplica"], ["delay", "restore"]);
   }
+  // `init` gives each entry one zone, and marks that as an assumption until the user has checked it.
+  const areZonesGuessed = spec.assumptions?.some(({ field }) => field === "external") === true;
+  for (const [index, { name, centres }] of (spec.external ?? []).entries())
+    if (areZonesGuessed && centres?.length === 1)
+      table.set(guessedZoneKey(`external/${name}`), [["external", locationOf(place, ["external", index])]]);
   return Object.fromEntries(
     [...table].map(([key, lines]) => [
       key,
