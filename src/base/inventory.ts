@@ -99,6 +99,8 @@ export interface InventoryEntry {
   readonly category?: GapCategory;
   /** The product of a store, if its subject is a chart or a workload. */
   readonly product?: string;
+  /** For an `address` that is not known: the Service of a simulated store to which it may lead. */
+  readonly candidate?: string;
   /** A harmless entry stands for all with its kind or key and its reason. This is their number, if there are several. */
   readonly count?: number;
   /** The name of the file, without its folder. It is absent if no file describes the subject. */
@@ -175,6 +177,7 @@ function entryOf(omission: Omission): InventoryEntry {
     ...(holdsData && { holdsData }),
     ...(standing !== "harmless" && { category: categoryOf(omission) }),
     ...(product !== undefined && { product }),
+    ...(omission.candidate !== undefined && { candidate: omission.candidate }),
     ...(file !== "" && { file: file.replace(/^.*[/\\]/, "") }),
     ...(line !== undefined && { line }),
   };

@@ -134,6 +134,8 @@ export interface Omission extends ProblemFacts {
   readonly category?: GapCategory;
   /** The product of a store that is missing. */
   readonly product?: string;
+  /** The Service of a simulated store to which an unknown address may lead. */
+  readonly candidate?: string;
   /** The name of the chart, if the subject stands for one of which nothing is rendered. */
   readonly absentChart?: string;
   /** The workloads that a Service selects. */

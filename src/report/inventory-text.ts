@@ -183,8 +183,11 @@ function storeText(group: readonly InventoryEntry[]): string {
   return isAccepted ? `${gapText(store)} (accepted)` : gapText(store);
 }
 
-function outsideStoreText({ product, category }: InventoryEntry): string {
-  return `${product ?? (category === "database" ? "a database" : "a store")} outside the manifests`;
+function outsideStoreText({ product, category, candidate }: InventoryEntry): string {
+  const store = product ?? (category === "database" ? "a database" : "a store");
+  return candidate === undefined
+    ? `${store} outside the manifests`
+    : `${store} at an unknown address, possibly ${nameText(candidate)}`;
 }
 
 function groupText(group: readonly InventoryEntry[]): string {

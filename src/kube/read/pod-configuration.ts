@@ -365,22 +365,16 @@ export class PodConfiguration {
     ];
   }
 
-  /** Returns the ConfigMaps and Secrets that the containers import with `envFrom`, but that have not been read. */
-  missingImportsOf(object: KubernetesObject): SourceReference[] {
+  /** Returns the ConfigMaps and Secrets that the containers import with `envFrom`, but that have not been read, each as `KIND NAMESPACE/NAME`. */
+  missingSourcesOf(object: KubernetesObject): string[] {
     const { namespace } = object.metadata;
     return this.sourceReferencesOf(object)
       .flatMap(({ isInit, references }) => (isInit ? [] : references))
       .filter(
         ({ kind, name, by, isOptional }) =>
           by === "import" && !isOptional && !this.hasSource(kind, namespace, name),
-      );
-  }
-
-  /** Returns the same, each as `KIND NAMESPACE/NAME`. */
-  missingSourcesOf(object: KubernetesObject): string[] {
-    return this.missingImportsOf(object).map(
-      ({ kind, name }) => `${kind} ${object.metadata.namespace}/${name}`,
-    );
+      )
+      .map(({ kind, name }) => `${kind} ${namespace}/${name}`);
   }
 
   /** The stand-in for a controller that a snapshot lacks has no manifest, but its pods have. */

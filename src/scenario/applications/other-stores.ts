@@ -22,6 +22,10 @@ export const OTHER_STORES: readonly Signs[] = [
     },
     addresses: { schemes: ["sqlserver"] },
   },
+  {
+    store: { kind: "database", title: "Neo4j", isGeneralPurpose: true, images: ["neo4j"], ports: [7687] },
+    addresses: { variables: ["neo4j"], schemes: ["bolt", "neo4j"] },
+  },
   { store: { kind: "database", isGeneralPurpose: true, images: ["db", "database", "oracle"] } },
   {
     store: {
@@ -31,7 +35,6 @@ export const OTHER_STORES: readonly Signs[] = [
         "dynamodb",
         "couchdb",
         "couchbase",
-        "neo4j",
         "clickhouse",
         "influxdb",
         "solr",

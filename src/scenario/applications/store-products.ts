@@ -23,7 +23,7 @@ export function storeNamedIn(name: string): StoreSigns | undefined {
 
 /** The scheme of a URL counts before its port. */
 export function storeAtAddress(address: string): StoreSigns | undefined {
-  const schemes = Array.from(address.matchAll(/([a-z]+)(?:\+\w+)?:\/\//gi), ([, scheme]) =>
+  const schemes = Array.from(address.matchAll(/([a-z][a-z0-9]*)(?:\+\w+)?:\/\//gi), ([, scheme]) =>
     scheme?.toLowerCase(),
   );
   const ports = Array.from(address.matchAll(/\w:(\d+)(?![\w.@])/g), ([, port]) => Number(port));

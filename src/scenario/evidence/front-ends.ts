@@ -33,17 +33,25 @@ export interface FrontEnd {
 
 export interface KnownRequests {
   readonly calls: readonly Call[];
+  /** The most important comes first. */
   readonly frontEnds: readonly FrontEnd[];
   /** The subjects of the Services that serve administrators or tools. */
   readonly auxiliary: readonly string[];
 }
 
+/** The doubts and the inventory ask for them. */
+const FOUND = new WeakMap<CompiledInput, KnownRequests>();
+
 export function knownRequestsOf(input: CompiledInput): KnownRequests {
+  return FOUND.getOrInsertComputed(input, findKnownRequests);
+}
+
+function findKnownRequests(input: CompiledInput): KnownRequests {
   const { graph, configuration } = input;
   const roles = serviceRolesOf(input);
   const calls = knownCalls(input);
-  const entries = [...graph.backends].filter(([service]) => roles.entry.includes(subjectOf(service)));
-  const frontEnds = [...new Set(entries.flatMap(([, workloads]) => workloads))]
+  const backends = new Map(Array.from(graph.backends, ([service, pods]) => [subjectOf(service), pods]));
+  const frontEnds = [...new Set(roles.entry.flatMap((service) => backends.get(service) ?? []))]
     .filter(isClient)
     .map((workload): FrontEnd => {
       const reached = reachedFrom([workload], calls, graph);

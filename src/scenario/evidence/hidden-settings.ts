@@ -1,16 +1,46 @@
-/** Finds the workloads that can have the address of a store or a back end in a Secret or a ConfigMap which the input lacks. */
+/**
+ * Decides which settings of a workload the input hides, and what they can hold. A value is hidden if the input lacks its Secret or
+ * ConfigMap, or if it is encrypted. Only names are left to go by: those of the variable, the entry, the source and the volume.
+ *
+ * For example, `DATABASE_URL` from an ExternalSecret is the address of a store, and a mounted Secret `web-config` has settings
+ * among which one may be. A mounted Secret `web-tls` hides nothing of the kind.
+ */
 
 import type { KubernetesObject } from "../../kube/api/objects.ts";
 import type { WorkloadObject } from "../../kube/api/workloads.ts";
-import type { PodConfiguration } from "../../kube/read/pod-configuration.ts";
+import type { PodConfiguration, Setting } from "../../kube/read/pod-configuration.ts";
+import { isEncryptedValue } from "../../kube/read/sops.ts";
 import type { SourceReference } from "../../kube/read/source-references.ts";
 import { isWorkload } from "../../kube/rules/workload-kinds.ts";
 import { anySign } from "../applications/signs.ts";
 import { type HiddenSettings, isMarkedAsHidden } from "./named-services.ts";
-import { isBackEnd, isDatabase, isDataStore, STORE_WORD } from "./roles.ts";
+import { isBackEnd, isDatabase, isDataStore } from "./roles.ts";
 
+/**
+ * - `storeAddress`: a variable such as `DATABASE_URL`.
+ * - `storeSetting`: another variable of a store's client, such as `DB_PASSWORD`.
+ * - `backEndAddress`: a variable such as `API_URL`.
+ * - `settings`: all entries as variables, or files that are named like a configuration.
+ * - `files`: any other files, apart from certificates and keys.
+ */
+export type HiddenContent = "storeAddress" | "storeSetting" | "backEndAddress" | "settings" | "files";
+
+export interface HiddenSource extends SourceReference {
+  readonly content: HiddenContent;
+  /** The main container is the first. */
+  readonly container: "main" | "sidecar" | "init";
+}
+
+const STORE_WORD = `db|database|datasource|jdbc|${anySign(({ addresses }) => addresses?.variables)}`;
+const ADDRESS_WORD =
+  "host(?:name)?|addr(?:ess)?|ur[il]|dsn|endpoint|(?:bootstrap_)?servers?|brokers?|connection_?string";
+/** .NET separates the sections of a key with two underscores, and has its databases in the section `ConnectionStrings`. */
+const STORE_ADDRESS = new RegExp(
+  `(?:^|_)(?:${STORE_WORD})_{0,2}(?:${ADDRESS_WORD})$|^connection_?strings?(?:$|__|:)`,
+  "i",
+);
 const STORE_SETTING = new RegExp(
-  `(?<![a-z])(?:${STORE_WORD}|dsn|jdbc|sql|connection_?strings?)(?![a-z])|^PG[A-Z]+$`,
+  `(?<![a-z])(?:${STORE_WORD}|dsn|sql|connection_?strings?)(?![a-z])|^PG[A-Z]+$`,
   "i",
 );
 const CACHE = new RegExp(
@@ -18,19 +48,41 @@ const CACHE = new RegExp(
   "i",
 );
 /** A front end's framework can require a prefix. Any other prefix usually names a third party. */
-const BACK_END_SETTING = /(?:^|PUBLIC_|APP_|VITE_)(?:API|BACKEND)_(?:BASE_)?(?:URL|URI|HOST|ENDPOINT)$/i;
-/** These have certificates and keys, but no settings. */
+const BACK_END_ADDRESS = /(?:^|PUBLIC_|APP_|VITE_)(?:API|BACKEND)_(?:BASE_)?(?:URL|URI|HOST|ENDPOINT)$/i;
+const CONFIGURATION = /conf|settings|(?<![a-z])env/i;
 const CERTIFICATES =
   /(?<![a-z])(?:tls|ssl|ca|certs?|certificates?|crt|keystore|truststore|ssh|gpg)(?![a-z])/i;
 
+export function hiddenSourcesOf(workload: WorkloadObject, configuration: PodConfiguration): HiddenSource[] {
+  return configuration.sourceReferencesOf(workload).flatMap(({ references, isInit }, index) => {
+    const container = index === 0 ? "main" : isInit ? "init" : "sidecar";
+    return references
+      .flatMap((reference) => hiddenPartsOf(reference, workload.metadata.namespace, configuration))
+      .flatMap((reference): HiddenSource[] => {
+        const content = contentOf(reference);
+        return content === undefined ? [] : [{ ...reference, content, container }];
+      });
+  });
+}
+
+/** Whether the workload can hide the address of a database or a back end. Requests are not suspected of needing a cache. */
 export function hasHiddenSettings(workload: WorkloadObject, configuration: PodConfiguration): boolean {
-  const isHidden = (reference: SourceReference): boolean =>
-    canHoldAddress(reference) &&
-    !configuration.hasSource(reference.kind, workload.metadata.namespace, reference.name);
+  const isForCache = ({ by, givenAs, key = "" }: HiddenSource): boolean =>
+    by === "variable" && CACHE.test(`${givenAs} ${key}`);
   return (
     isMarkedAsHidden(workload, configuration) ||
-    configuration.sourceReferencesOf(workload).some(({ references }) => references.some(isHidden))
+    hiddenSourcesOf(workload, configuration).some((source) => !isForCache(source))
   );
+}
+
+/** Whether a variable with this name holds the address of a store. */
+export function isNamedAsStoreAddress(variable: string): boolean {
+  return STORE_ADDRESS.test(variable);
+}
+
+/** The text of an entry under `data` is already decoded, so its field is examined too. */
+export function isEncrypted({ text, field }: Setting): boolean {
+  return isEncryptedValue(text) || isEncryptedValue(field.value);
 }
 
 /** Returns the workloads that a reduced copy has to mark, because it lacks their references. Only a database or a back end makes that matter. */
@@ -47,12 +99,39 @@ export function hiddenSettingsToCopy(
     .map((from) => ({ from, isHidden: true }));
 }
 
-function canHoldAddress({ kind, name, key = "", by, givenAs, isOptional }: SourceReference): boolean {
+/** An encrypted Secret shows its keys, so an import of it stands for one variable per entry. */
+function hiddenPartsOf(
+  reference: SourceReference,
+  namespace: string,
+  configuration: PodConfiguration,
+): SourceReference[] {
+  const { kind, name, key, by } = reference;
+  if (!configuration.hasSource(kind, namespace, name)) return [reference];
+  if (kind !== "Secret") return [];
+  const entries = configuration
+    .entriesOfSecret(namespace, name)
+    .filter((entry) => key === undefined || entry.name === key);
+  // A controller can fill a Secret that the input has only as an empty object.
+  if (by === "variable" && entries.length === 0 && !reference.isOptional) return [reference];
+  return entries.filter(isEncrypted).map((entry) => ({
+    ...reference,
+    key: entry.name,
+    isOptional: false,
+    ...(by === "import" && { by: "variable", givenAs: entry.name }),
+  }));
+}
+
+function contentOf(reference: SourceReference): HiddenContent | undefined {
+  const { kind, name, key = "", by, givenAs, isOptional } = reference;
   if (by === "variable") {
-    const isForStore = [givenAs, key].some((word) => STORE_SETTING.test(word));
-    return BACK_END_SETTING.test(givenAs) || (isForStore && !CACHE.test(`${givenAs} ${key}`));
+    if (isNamedAsStoreAddress(givenAs)) return "storeAddress";
+    if (BACK_END_ADDRESS.test(givenAs)) return "backEndAddress";
+    return [givenAs, key].some((word) => STORE_SETTING.test(word)) ? "storeSetting" : undefined;
   }
   // Charts offer optional ConfigMaps for overrides. A repository that used one would have it.
-  if (isOptional && kind === "ConfigMap") return false;
-  return by === "import" || !CERTIFICATES.test(`${name} ${key} ${givenAs}`);
+  if (isOptional && kind === "ConfigMap") return undefined;
+  if (by === "import") return "settings";
+  const names = `${name} ${key} ${givenAs}`;
+  if (CERTIFICATES.test(names)) return undefined;
+  return CONFIGURATION.test(names) ? "settings" : "files";
 }

@@ -1,10 +1,11 @@
 /** Finds the settings that lead to a data store which is outside the manifests, or whose address is. */
 
 import type { WorkloadObject } from "../../kube/api/workloads.ts";
-import type { Setting } from "../../kube/read/pod-configuration.ts";
+import type { PodConfiguration, Setting } from "../../kube/read/pod-configuration.ts";
 import { anySign } from "../applications/signs.ts";
 import { addressesIn, isComment } from "./addresses.ts";
-import { isApplication, isDataStore, STORE_VARIABLE } from "./roles.ts";
+import { hiddenSourcesOf, isEncrypted, isNamedAsStoreAddress } from "./hidden-settings.ts";
+import { isApplication, isDataStore } from "./roles.ts";
 import type { ServiceGraph } from "./service-graph.ts";
 
 export interface OutsideAddress {
@@ -14,20 +15,23 @@ export interface OutsideAddress {
   readonly line: string;
 }
 
-export function outsideAddressesIn(graph: ServiceGraph): OutsideAddress[] {
+export function outsideAddressesIn(graph: ServiceGraph, configuration: PodConfiguration): OutsideAddress[] {
   return [...graph.settings].flatMap(([from, settings]) => {
     if (isDataStore(from) || !isApplication(from)) return [];
     const isSimulated = (name: string, text: string): boolean =>
       addressesIn({ name, text }, from.metadata.namespace, graph.lookUpFrom(from)).some(
         ({ service }) => graph.applicationsBehind(service).length > 0 || service.selector !== undefined,
       );
-    // The name of a Secret can show where its unknown value leads (store-secrets.ts).
-    const isFollowed = ({ name, isUnknown }: Setting): boolean =>
-      isUnknown === true && settings.some((other) => other.name === name && isSimulated(name, other.text));
-    return settings
-      .filter((setting) => !isFollowed(setting))
+    const shown = settings.filter((setting) => setting.text !== "" && !isEncrypted(setting));
+    const written = shown
       .flatMap((setting) => storeAddressesIn(setting).map((line) => ({ from, setting, line })))
       .filter(({ setting, line }) => !isSimulated(setting.name, line));
+    const hidden = hiddenSourcesOf(from, configuration)
+      .filter(({ content, isOptional }) => content === "storeAddress" && !isOptional)
+      // A template or the name of a Secret can show where its value leads (store-secrets.ts).
+      .filter(({ givenAs }) => !shown.some(({ name, text }) => name === givenAs && isSimulated(name, text)))
+      .map(({ givenAs, field }) => ({ from, setting: { name: givenAs, text: "", field }, line: "" }));
+    return [...written, ...hidden];
   });
 }
 
@@ -43,10 +47,9 @@ const STORE_PORT = new RegExp(
 /** A store in the pod itself, or an address that is put together from other variables. */
 const NOT_REMOTE = /localhost|127\.0\.0\.1|0\.0\.0\.0|sqlite|^(?:file:|\/)|:h2:|\$[({A-Z]|\{\{/;
 
-/** Returns the lines of a setting that hold the address of a data store. An unknown value is one empty line. */
-function storeAddressesIn({ name, text, isUnknown }: Setting): string[] {
-  const isStoreVariable = STORE_VARIABLE.test(name);
-  if (isUnknown === true) return isStoreVariable ? [""] : [];
+/** Returns the lines of a setting that hold the address of a data store. */
+function storeAddressesIn({ name, text }: Setting): string[] {
+  const isStoreVariable = isNamedAsStoreAddress(name);
   return text
     .split("\n")
     .filter((line) => line.trim() !== "" && !isComment(line))

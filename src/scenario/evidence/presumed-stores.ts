@@ -6,6 +6,8 @@
  *    Secret, and the namespace has one PostgreSQL and one Redis.
  * 2. A database is named after an application, and only one workload of that application can have its address. For example,
  *    `shop-api` mounts its configuration from a sealed Secret, `shop-front` hides nothing, and no setting names `shop-db`.
+ *
+ * A store that is known to serve another program is never presumed. It is only suspected (uncalled-stores.ts).
  */
 
 import type { Service } from "../../kube/api/services.ts";
@@ -13,8 +15,8 @@ import type { WorkloadObject } from "../../kube/api/workloads.ts";
 import type { PodConfiguration } from "../../kube/read/pod-configuration.ts";
 import type { SourceReference } from "../../kube/read/source-references.ts";
 import { addressesIn } from "./addresses.ts";
-import { hasHiddenSettings } from "./hidden-settings.ts";
-import { isApplication, isClient, isDataStore, mainServicesOf, STORE_VARIABLE } from "./roles.ts";
+import { type HiddenSource, hasHiddenSettings, hiddenSourcesOf, isEncrypted } from "./hidden-settings.ts";
+import { isApplication, isClient, isDataStore, mainServicesOf, programOf } from "./roles.ts";
 import type { ServiceGraph } from "./service-graph.ts";
 import { isGeneralPurpose, isNamedFor, ownerNameOf } from "./store-names.ts";
 
@@ -25,7 +27,8 @@ export interface Lead {
   readonly isForStart: boolean;
 }
 
-const SETTINGS_VOLUME = /conf|settings|(?<![a-z])env/i;
+/** A Secret that is named after a managed service is not about a store in the cluster. */
+const MANAGED_SERVICE = /(?<![a-z])(?:rds|aurora|cloud-?sql|atlas|elasticache|memorystore)(?![a-z])/;
 
 /** The settings of `graph` include those that Secrets stand for. */
 export function presumedLeads(
@@ -34,20 +37,21 @@ export function presumedLeads(
   configuration: PodConfiguration,
 ): Lead[] {
   const { namespace } = client.metadata;
-  const unreadable = (configuration.sourceReferencesOf(client)[0]?.references ?? []).filter(
-    ({ kind, name, isOptional }) => !isOptional && !configuration.hasSource(kind, namespace, name),
+  const unreadable = hiddenSourcesOf(client, configuration).filter(
+    ({ container, isOptional, name }) => container === "main" && !isOptional && !MANAGED_SERVICE.test(name),
   );
   if (unreadable.length === 0 || !isApplication(client)) return [];
   const neighbours = graph.running.filter(({ metadata }) => metadata.namespace === namespace);
   const stores = neighbours.filter(isDataStore).filter((store) => !isOfAnother(store, client, neighbours));
   if (stores.length === 0) return [];
   const known = workloadsNamedBy(client, graph).filter(isDataStore);
-  const storesFor = (reference: SourceReference): WorkloadObject[] => {
-    if (reference.by === "variable") {
-      const fits = (store: WorkloadObject): boolean => isNamedFor(reference.givenAs, store);
-      return isOpenAddress(reference, client, graph) && !known.some(fits) ? stores.filter(fits) : [];
+  const storesFor = (source: HiddenSource): WorkloadObject[] => {
+    if (source.content === "storeAddress") {
+      const fits = (store: WorkloadObject): boolean => isNamedFor(source.givenAs, store);
+      if (isShown(source, client, graph) || known.some(fits)) return [];
+      return stores.filter((store) => fits(store) && canShare(client, source, store, graph, configuration));
     }
-    if (!holdsSettings(reference) || known.some(isGeneralPurpose)) return [];
+    if (source.content !== "settings" || known.some(isGeneralPurpose)) return [];
     return stores.filter((store) => isOnlyClient(client, store, neighbours, graph, configuration));
   };
   return unreadable.flatMap((reference) => {
@@ -60,13 +64,35 @@ export function presumedLeads(
 }
 
 /** A template can show the address, although the input lacks the Secret. */
-function isOpenAddress({ givenAs }: SourceReference, client: WorkloadObject, graph: ServiceGraph): boolean {
-  const isShown = graph.settings.get(client)?.some(({ name, text }) => name === givenAs && text !== "");
-  return STORE_VARIABLE.test(givenAs) && !isShown;
+function isShown({ givenAs }: SourceReference, client: WorkloadObject, graph: ServiceGraph): boolean {
+  return (graph.settings.get(client) ?? []).some(
+    (setting) => setting.name === givenAs && setting.text !== "" && !isEncrypted(setting),
+  );
 }
 
-function holdsSettings({ by, name, givenAs }: SourceReference): boolean {
-  return by === "import" || SETTINGS_VOLUME.test(`${name} ${givenAs}`);
+/** A store with known clients belongs to them, unless one of them runs the same program as `client` or reads the same source. */
+function canShare(
+  client: WorkloadObject,
+  source: SourceReference,
+  store: WorkloadObject,
+  graph: ServiceGraph,
+  configuration: PodConfiguration,
+): boolean {
+  if (isNamedAlike(client, store)) return true;
+  const readsSource = (other: WorkloadObject): boolean =>
+    other.metadata.namespace === client.metadata.namespace &&
+    configuration
+      .sourceReferencesOf(other)
+      .some(({ references }) =>
+        references.some(({ kind, name }) => kind === source.kind && name === source.name),
+      );
+  const knownClients = [...graph.settings.keys()].filter(
+    (other) => isClient(other) && workloadsNamedBy(other, graph).includes(store),
+  );
+  return (
+    knownClients.length === 0 ||
+    knownClients.some((other) => programOf(other) === programOf(client) || readsSource(other))
+  );
 }
 
 /** The database `wiki-db` is that of the workload `wiki`, and not that of `shop` beside it. */
@@ -99,7 +125,7 @@ function isNamedAlike({ metadata }: WorkloadObject, store: WorkloadObject): bool
   return owner !== undefined && `${metadata.name}-`.startsWith(`${owner}-`);
 }
 
-function workloadsNamedBy(workload: WorkloadObject, graph: ServiceGraph): WorkloadObject[] {
+export function workloadsNamedBy(workload: WorkloadObject, graph: ServiceGraph): WorkloadObject[] {
   return (graph.settings.get(workload) ?? [])
     .filter(({ isForStart }) => !isForStart)
     .flatMap((setting) => addressesIn(setting, workload.metadata.namespace, graph.lookUpFrom(workload)))

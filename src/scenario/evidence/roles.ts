@@ -22,14 +22,6 @@ const PLATFORM_NAME = /(?:^|-)(?:webhooks?|admission|operator|controller-manager
 const POOL_IMAGE = /bouncer|pgpool|pgcat|odyssey|proxysql|sql-router/;
 const CONSOLE_IMAGE = new RegExp(`(?:^|/)(?:adminer|${anySign(({ dashboards }) => dashboards)})(?:[:@]|$)`);
 
-/** The words for a store in the names of variables. */
-export const STORE_WORD = `db|database|datasource|${anySign(({ addresses }) => addresses?.variables)}`;
-/** The name of a variable that holds the address of a store. */
-export const STORE_VARIABLE = new RegExp(
-  `(?:^|_)(?:${STORE_WORD})_?(?:host(?:name)?|addr(?:ess)?|ur[il]|dsn|endpoint|(?:bootstrap_)?servers?|brokers?|connection_?string)$`,
-  "i",
-);
-
 /** Whether it serves the users' requests, and neither the cluster nor its monitoring. */
 export function isApplication(workload: WorkloadObject): boolean {
   return !isPlatform(workload) && !isMonitoring(workload);

@@ -58,27 +58,42 @@ export function serviceGraph(
   );
   const applicationOf = (workload: WorkloadObject): string =>
     firstMembers.get(workload) ?? subjectOf(workload);
-  const fromTemplates = templateSettings(configuration);
   const graph: ServiceGraph = {
     backends,
     running,
     primaryLabels,
-    settings: new Map(
-      [...served].map((workload) => [
-        workload,
-        [
-          ...configuration.settingsOf(workload),
-          ...fromTemplates(workload),
-          ...namedServicesOf(workload, configuration),
-        ],
-      ]),
-    ),
+    settings: writtenSettings([...served], configuration),
     clientsOf: (service) => clients.get(nameOf(service)),
     lookUpFrom: lookUpIn(services, configuration),
     applicationOf,
     applicationsBehind: (service) => (backends.get(service) ?? []).map(applicationOf),
   };
   return { ...graph, settings: withStoreSecrets(graph, configuration) };
+}
+
+/** Returns the graph with the settings of the workloads without a Service too. No request reaches those, so calls are not inferred from it. */
+export function withWorkerSettings(graph: ServiceGraph, configuration: PodConfiguration): ServiceGraph {
+  const workers = graph.running.filter((workload) => !graph.settings.has(workload));
+  if (workers.length === 0) return graph;
+  const settings = new Map([...graph.settings, ...writtenSettings(workers, configuration)]);
+  return { ...graph, settings: withStoreSecrets({ ...graph, settings }, configuration) };
+}
+
+function writtenSettings(
+  workloads: readonly WorkloadObject[],
+  configuration: PodConfiguration,
+): ServiceGraph["settings"] {
+  const fromTemplates = templateSettings(configuration);
+  return new Map(
+    workloads.map((workload) => [
+      workload,
+      [
+        ...configuration.settingsOf(workload),
+        ...fromTemplates(workload),
+        ...namedServicesOf(workload, configuration),
+      ],
+    ]),
+  );
 }
 
 export function nameOf({ metadata }: KubernetesObject): string {

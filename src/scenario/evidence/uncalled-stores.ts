@@ -56,7 +56,7 @@ export function suspectedStoreCalls(input: CompiledInput): SuspectedCall[] {
 }
 
 /** Returns the main Service of each database, apart from those of the cluster, of monitoring and of other stores. */
-function applicationDatabases(graph: ServiceGraph): Service[] {
+export function applicationDatabases(graph: ServiceGraph): Service[] {
   const servers = [...graph.settings.keys()].filter(
     (workload) =>
       isDatabase(workload) &&
@@ -105,7 +105,7 @@ function includesStore(workloads: readonly WorkloadObject[], store: Service, gra
   return workloads.some((workload) => applications.includes(graph.applicationOf(workload)));
 }
 
-function isSharedNamespace(namespace: string, { running }: ServiceGraph): boolean {
+export function isSharedNamespace(namespace: string, { running }: ServiceGraph): boolean {
   if (SHARED_NAMESPACE.test(namespace) || isDataStoreName(namespace)) return true;
   return !running.some((workload) => workload.metadata.namespace === namespace && isClient(workload));
 }

@@ -19,6 +19,11 @@ export function factsOfChart(chart: string | undefined): GapFacts {
   return isProxy ? { category: "proxy" } : {};
 }
 
+/** A folder that is left out is usually named after its chart, or after what it installs. A file has an extension, and gives undefined. */
+export function folderNameOf({ subject, kind, key }: Omission): string | undefined {
+  return kind === undefined && key === undefined ? /(?:^|\/)([\w-]+)\/?$/.exec(subject)?.[1] : undefined;
+}
+
 /** A kind shows its product itself, so the facts do not repeat that. */
 export function factsOfKind(kind: string, holdsData: boolean): GapFacts {
   if (!holdsData) return PROXY_KIND.test(kind) ? { category: "proxy" } : {};

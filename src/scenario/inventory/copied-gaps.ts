@@ -106,8 +106,15 @@ function entryOf(gap: Gap): Mapping {
   const { subject, kind, type, key, message, remedy, standing, holdsData, topic, reaches, file, line } = gap;
   const place = file === "" || file === "-" ? {} : { file: file.replace(/^.*[/\\]/, ""), line };
   const facts = { subject, kind, type, key, reason: message, remedy, standing, holdsData, topic };
-  const { category, product } = gap;
-  const members = Object.entries({ ...facts, category, product, reaches: reaches?.toSorted(), ...place });
+  const { category, product, candidate } = gap;
+  const members = Object.entries({
+    ...facts,
+    category,
+    product,
+    candidate,
+    reaches: reaches?.toSorted(),
+    ...place,
+  });
   return Object.fromEntries(members.filter(([, value]) => value !== undefined));
 }
 
@@ -134,9 +141,8 @@ function readIdentity(entry: Field): GapIdentity {
 }
 
 function readGap(entry: Field): Gap {
-  const [kind, remedy, topic, product, file] = ["kind", "remedy", "topic", "product", "file"].map((key) =>
-    entry.at(key).optionalString(),
-  );
+  const keys = ["kind", "remedy", "topic", "product", "candidate", "file"];
+  const [kind, remedy, topic, product, candidate, file] = keys.map((key) => entry.at(key).optionalString());
   const [standing, category, reaches] = [entry.at("standing"), entry.at("category"), entry.at("reaches")];
   const line = file === undefined ? entry.line() : entry.at("line").optionalInteger({ min: 0 });
   const omission = newOmission({
@@ -148,6 +154,7 @@ function readGap(entry: Field): Gap {
     ...(entry.at("holdsData").booleanOr(false) && { holdsData: true }),
     ...(category.present && { category: category.oneOf(GAP_CATEGORIES) }),
     ...(product !== undefined && { product }),
+    ...(candidate !== undefined && { candidate }),
     affectsVerdict: !standing.present,
     ...(standing.present && { standing: standing.oneOf(["assumed", "accepted", "tried", "offPath"]) }),
     file: file ?? entry.file,

@@ -3,12 +3,14 @@
  * change no label. A reader must still see them first, because the main database often decides the real recovery.
  *
  * For example, `web` has POSTGRES_HOST=db.example.com. That gives an entry with the product PostgreSQL, until `spec.external`
- * describes the database. If `web` only imports a Secret that the input lacks, the entry is about that Secret.
+ * describes the database. If `web` or a Service that it calls only reads its settings from a Secret that the input lacks, the entry is
+ * about that Secret.
  */
 
 import { categoryOf } from "../../base/inventory.ts";
 import { parseSubject, withNamespace } from "../../base/metrics/subject.ts";
 import { newOmission, type Omission } from "../../base/problem.ts";
+import type { Service } from "../../kube/api/services.ts";
 import type { WorkloadObject } from "../../kube/api/workloads.ts";
 import type { Field } from "../../kube/read/field.ts";
 import type { Setting } from "../../kube/read/pod-configuration.ts";
@@ -16,11 +18,14 @@ import { subjectOf } from "../../kube/rules/workload-kinds.ts";
 import { storeAtAddress, storeNamedIn, storeOnPorts } from "../applications/store-products.ts";
 import { addressesIn } from "../evidence/addresses.ts";
 import type { CompiledInput } from "../evidence/compiled-input.ts";
+import { knownRequestsOf, reachedFrom } from "../evidence/front-ends.ts";
+import { type HiddenSource, hiddenSourcesOf } from "../evidence/hidden-settings.ts";
 import { type OutsideAddress, outsideAddressesIn } from "../evidence/outside-addresses.ts";
-import { isApplication, isDataStore, programOf } from "../evidence/roles.ts";
-import { nameOf } from "../evidence/service-graph.ts";
+import { workloadsNamedBy } from "../evidence/presumed-stores.ts";
+import { isClient, isDataStore, mainServicesOf, programOf } from "../evidence/roles.ts";
+import { nameOf, type ServiceGraph, withWorkerSettings } from "../evidence/service-graph.ts";
 import { suspectedCalls } from "../evidence/suspected-calls.ts";
-import { serviceRolesOf } from "../importance/service-roles.ts";
+import { applicationDatabases, isSharedNamespace } from "../evidence/uncalled-stores.ts";
 import type { ExternalInput } from "../schema/external.ts";
 import { factsOfStore } from "./categories.ts";
 import type { UnreadPart } from "./unread-part.ts";
@@ -31,35 +36,38 @@ const REMEDY = "describe it in spec.external, and add the call to workload.calls
 
 /** `reported` are the other gaps. A store among them, such as an absent chart, is not named twice. */
 export function hiddenStoresIn(input: CompiledInput, reported: readonly Omission[]): UnreadPart[] {
-  const { graph, configuration } = input;
+  const { configuration } = input;
+  const graph = withWorkerSettings(input.graph, configuration);
   const described = (input.spec.external ?? []).map(serviceOfExternal);
-  const addresses = outsideAddressesIn(graph).filter(({ from, setting, line }) =>
+  const addresses = outsideAddressesIn(graph, configuration).filter(({ from, setting, line }) =>
     servicesNamedBy(from, { ...setting, text: line }, input).every((service) => !described.includes(service)),
   );
-  const importers = [...graph.settings.keys()].filter(
-    (workload) =>
-      isApplication(workload) &&
-      !isDataStore(workload) &&
-      configuration.missingImportsOf(workload).length > 0,
-  );
-  if (addresses.length === 0 && importers.length === 0) return [];
-  const frontEnds = frontEndsOf(input);
-  const rankOf = ({ from }: OutsideAddress): number =>
-    frontEnds.includes(from) ? frontEnds.indexOf(from) : frontEnds.length;
+  const clients = graph.running.filter(isClient);
+  const sourcesOf = (client: WorkloadObject): HiddenSource[] =>
+    hiddenSourcesOf(client, configuration).filter(mayNameDatabase);
+  if (addresses.length === 0 && clients.every((client) => sourcesOf(client).length === 0)) return [];
+
+  const { frontEnds } = knownRequestsOf(input);
+  // Where users call nothing, each worker stands for itself.
+  const chains =
+    frontEnds.length > 0 ? frontEnds.map(({ reached }) => reached) : clients.map((client) => [client]);
+  const byImportance = [...new Set([...chains.flat(), ...graph.running])];
   const mayBeKnown = (store: Store, from: WorkloadObject): boolean =>
-    [...storesNear(from, input), ...missingStoresNear(from, reported)].some((other) =>
+    [...storesUsedBy(from, graph, input), ...missingStoresNear(from, reported)].some((other) =>
       mayBeSame(store, other),
     );
   const outside = addresses
-    .toSorted((a, b) => rankOf(a) - rankOf(b))
-    .map((address) => ({ ...address, part: partOfAddress(address) }))
+    .toSorted((a, b) => byImportance.indexOf(a.from) - byImportance.indexOf(b.from))
+    .map((address) => ({ ...address, part: partOfAddress(address, graph) }))
     .filter(({ from, line, part }) => hasDomain(line) || !mayBeKnown(part, from));
-  const lacksDatabase = (workload: WorkloadObject): boolean =>
-    !outside.some(({ from, part }) => from === workload && part.category === "database") &&
-    !mayBeKnown({ category: "database" }, workload);
-  const unknownSettings = frontEnds
-    .filter((workload) => importers.includes(workload) && lacksDatabase(workload))
-    .flatMap((workload) => partsOfImports(workload, input));
+  const suspects = suspectsOfUnusedDatabases(input);
+  const hasDatabase = (workload: WorkloadObject): boolean =>
+    suspects.includes(workload) ||
+    outside.some(({ from, part }) => from === workload && part.category === "database") ||
+    mayBeKnown({ category: "database" }, workload);
+  const unknownSettings = chains
+    .filter((chain) => !chain.some(hasDatabase))
+    .flatMap((chain) => partsOfSources(chain.filter(isClient), sourcesOf));
   const distinct = Map.groupBy([...outside.map(({ part }) => part), ...unknownSettings], (part) =>
     JSON.stringify([part.subject, part.product, part.category]),
   );
@@ -112,28 +120,75 @@ function servicesNamedBy(from: WorkloadObject, setting: Setting, { graph }: Comp
   return addresses.map(({ service }) => nameOf(service));
 }
 
-function partOfAddress({ from, setting, line }: OutsideAddress): UnreadPart {
-  const store = storeAtAddress(line) ?? storeNamedIn(setting.name);
-  const message = `it leads to ${store?.title ?? "a store"} outside the manifests`;
-  const facts = { subject: subjectOf(from), kind: from.kind, key: setting.name, message, remedy: REMEDY };
-  return { ...assumedPart(facts, setting.field, from), ...factsOfStore(store) };
+function partOfAddress({ from, setting, line }: OutsideAddress, graph: ServiceGraph): UnreadPart {
+  const signs = storeAtAddress(line) ?? storeNamedIn(setting.name);
+  const [store, title] = [factsOfStore(signs), signs?.title ?? "a store"];
+  const candidate = hasDomain(line) ? undefined : candidateFor(store, from, graph);
+  const facts = { subject: subjectOf(from), kind: from.kind, key: setting.name };
+  const words =
+    candidate === undefined
+      ? { message: `it leads to ${title} outside the manifests`, remedy: REMEDY }
+      : {
+          message: `it leads to ${nameOf(candidate)}, or to ${title} outside the manifests`,
+          remedy: "add the call to workload.calls, and describe a store outside the cluster in spec.external",
+          candidate: subjectOf(candidate),
+        };
+  return { ...assumedPart({ ...facts, ...words }, setting.field, from), ...store };
 }
 
-function partsOfImports(workload: WorkloadObject, { configuration }: CompiledInput): UnreadPart[] {
-  const { namespace } = workload.metadata;
-  return configuration.missingImportsOf(workload).map(({ kind, name, field }) => {
-    const facts = {
-      subject: `${kind.toLowerCase()}/${namespace}/${name}`,
-      kind,
-      message: "its content is not in the input, and may name a database",
-      remedy: "if it does, describe that in spec.external, and add the call to workload.calls",
-    };
-    return { ...assumedPart(facts, field, workload), category: "settings" };
-  });
+/** Returns a simulated store to which an unknown address may lead: one in the client's namespace, or else a shared database. */
+function candidateFor(store: Store, client: WorkloadObject, graph: ServiceGraph): Service | undefined {
+  const fits = (server: WorkloadObject): boolean =>
+    isDataStore(server) && mayBeSame(store, storeOfServer(server));
+  const neighbours = graph.running.filter(({ metadata }) => metadata.namespace === client.metadata.namespace);
+  return (
+    mainServicesOf(neighbours.filter(fits), graph)[0] ??
+    applicationDatabases(graph).find(
+      (service) =>
+        graph.backends.get(service)?.some(fits) && isSharedNamespace(service.metadata.namespace, graph),
+    )
+  );
+}
+
+/** A database that no entry Service is known to use is the likeliest one of its suspected callers, and the doubt already names it. */
+function suspectsOfUnusedDatabases(input: CompiledInput): WorkloadObject[] {
+  const used = new Set(knownRequestsOf(input).frontEnds.flatMap(({ reached }) => reached));
+  const isUnusedDatabase = (server: WorkloadObject): boolean =>
+    isDataStore(server) && storeOfServer(server).category === "database" && !used.has(server);
+  return suspectedCalls(input)
+    .filter(({ needed }) => input.graph.backends.get(needed)?.some(isUnusedDatabase))
+    .map(({ from }) => from);
+}
+
+/** The password of a database shows that there is one. That of a broker does not, and neither does the DSN of an error tracker. */
+function mayNameDatabase({ content, container, isOptional, givenAs, key = "" }: HiddenSource): boolean {
+  if (container === "init" || isOptional) return false;
+  if (content === "storeSetting") return storeNamedIn(`${givenAs} ${key}`)?.isGeneralPurpose === true;
+  return content === "settings";
+}
+
+/** A source that is named after a database comes first, because a screen names only one. */
+function partsOfSources(
+  clients: readonly WorkloadObject[],
+  sourcesOf: (client: WorkloadObject) => HiddenSource[],
+): UnreadPart[] {
+  const rankOf = ({ name }: HiddenSource): number => (storeNamedIn(name)?.isGeneralPurpose ? 0 : 1);
+  return clients
+    .flatMap((client) => sourcesOf(client).map((source) => ({ client, source })))
+    .toSorted((a, b) => rankOf(a.source) - rankOf(b.source))
+    .map(({ client, source: { kind, name, field } }) => {
+      const facts = {
+        subject: `${kind.toLowerCase()}/${client.metadata.namespace}/${name}`,
+        kind,
+        message: "its content is not in the input, and may name a database",
+        remedy: "if it does, describe that in spec.external, and add the call to workload.calls",
+      };
+      return { ...assumedPart(facts, field, client), category: "settings" };
+    });
 }
 
 function assumedPart(
-  facts: Pick<Omission, "subject" | "kind" | "key" | "message" | "remedy">,
+  facts: Pick<Omission, "subject" | "kind" | "key" | "message" | "remedy" | "candidate">,
   field: Field,
   client: WorkloadObject,
 ): UnreadPart {
@@ -148,41 +203,25 @@ function assumedPart(
   return { ...omission, reaches: [subjectOf(client)] };
 }
 
-/** Returns the workloads behind the Services that users call, the most important first. */
-function frontEndsOf(input: CompiledInput): WorkloadObject[] {
-  const backends = new Map(Array.from(input.graph.backends, ([service, pods]) => [subjectOf(service), pods]));
-  return [...new Set(serviceRolesOf(input).entry.flatMap((service) => backends.get(service) ?? []))];
-}
-
 /** A host with a domain, or an IP address, is outside the cluster. Any other address may be that of a store in it. */
 function hasDomain(line: string): boolean {
   const withoutCredentials = line.replace(/\/\/[^\s/]*@/, "//");
   return /\w\.[\w-]+\.\w/.test(withoutCredentials) && !/\.svc\b/.test(withoutCredentials);
 }
 
-/** Returns the simulated stores that the workload calls, directly or through others, is suspected to call, or has in its namespace. */
-function storesNear(client: WorkloadObject, input: CompiledInput): Store[] {
-  const { graph, model, spec } = input;
-  const backends = new Map(Array.from(graph.backends, ([service, pods]) => [nameOf(service), pods]));
-  const calls = [
-    ...(model.discovery?.calls ?? []).map(({ from, namespace, service }) => ({
-      from,
-      to: `${namespace}/${service}`,
-    })),
-    ...suspectedCalls(input).map(({ from, needed }) => ({ from: subjectOf(from), to: nameOf(needed) })),
-  ];
-  const reached = new Set([client]);
-  const called = new Set<string>();
-  // The loop also visits the workloads that it adds.
-  for (const workload of reached)
-    for (const { to } of calls.filter(({ from }) => from === subjectOf(workload))) {
-      called.add(to);
-      for (const callee of backends.get(to) ?? []) reached.add(callee);
-    }
-  const servers = graph.running.filter(
-    (workload) =>
-      isDataStore(workload) &&
-      (reached.has(workload) || workload.metadata.namespace === client.metadata.namespace),
+/** Returns the simulated stores that the workload names or calls, directly or through others. */
+function storesUsedBy(client: WorkloadObject, graph: ServiceGraph, input: CompiledInput): Store[] {
+  const { model, spec } = input;
+  const reached = reachedFrom(
+    [client, ...workloadsNamedBy(client, graph)],
+    knownRequestsOf(input).calls,
+    graph,
+  );
+  const callers = reached.map(subjectOf);
+  const called = new Set(
+    (model.discovery?.calls ?? [])
+      .filter(({ from }) => callers.includes(from))
+      .map(({ namespace, service }) => `${namespace}/${service}`),
   );
   const externals = (spec.external ?? [])
     .filter((external) => called.has(serviceOfExternal(external)))
@@ -190,7 +229,7 @@ function storesNear(client: WorkloadObject, input: CompiledInput): Store[] {
       (external) =>
         storeOfExternal(external) ?? (isAddressed(external, input) ? [] : factsOfStore(undefined)),
     );
-  return [...servers.map(storeOfServer), ...externals];
+  return [...reached.filter(isDataStore).map(storeOfServer), ...externals];
 }
 
 function storeOfServer(server: WorkloadObject): Store {
@@ -203,7 +242,9 @@ function storeOfServer(server: WorkloadObject): Store {
 /** A chart can install its store in any namespace. */
 function missingStoresNear(client: WorkloadObject, reported: readonly Omission[]): Store[] {
   return reported
-    .filter(({ holdsData }) => holdsData)
+    .filter(
+      ({ holdsData, affectsVerdict, standing }) => holdsData && (affectsVerdict || standing !== undefined),
+    )
     .filter(
       ({ type, subject }) =>
         type === "source" || parseSubject(subject).namespace === client.metadata.namespace,

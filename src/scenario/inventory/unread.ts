@@ -13,7 +13,7 @@ import { controllerOf } from "../../kube/rules/snapshot/controllers.ts";
 import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.ts";
 import type { WrittenObjects } from "../compile/objects.ts";
 import type { CompiledInput } from "../evidence/compiled-input.ts";
-import { factsOfChart, factsOfKind } from "./categories.ts";
+import { factsOfChart, factsOfKind, folderNameOf } from "./categories.ts";
 import { type UnreadField, unreadFieldsOf } from "./fields.ts";
 import type { Need } from "./path.ts";
 import { type PlaceFinder, placeFinder } from "./places.ts";
@@ -73,7 +73,8 @@ export class UnreadInput {
   completed(omission: Omission): UnreadPart {
     const { type, subject, key } = omission;
     if (type === "source") {
-      const chart = omission.absentChart ?? deployedChartOf(this.manifestOf(subject)?.value);
+      const chart =
+        omission.absentChart ?? deployedChartOf(this.manifestOf(subject)?.value) ?? folderNameOf(omission);
       return { remedy: REMEDIES.source, ...omission, ...factsOfChart(chart), reaches: [CLUSTER] };
     }
     const { reaches, holdsData } = this.#reachOf(subject);

@@ -250,6 +250,20 @@ describe("settings that the input lacks", () => {
     expect(callsOf(web, store("web-db"), app("wiki"), store("wiki-db"))).toEqual(["web>web-db"]);
   });
 
+  it("lead to a store with a known client only if that runs the same program or reads the same Secret", () => {
+    const web = withAddress("web", "DATABASE_URL");
+    const host = { name: "DB_HOST", value: "main" };
+    const callsBeside = (container: Plain) =>
+      callsOf(web, app("other", { env: [host], ...container }), store("main")).toSorted();
+    expect(callsBeside({ image: "wordpress:6" })).toEqual(["other>main"]);
+    expect(callsBeside({})).toEqual(["other>main", "web>main"]);
+    expect(callsBeside({ image: "admin:1", ...imports("sealed") })).toEqual(["other>main", "web>main"]);
+  });
+
+  it("lead to no store in the cluster if their Secret is named after a managed service", () => {
+    expect(callsOf(app("web", reads("web-rds", "url", "DATABASE_URL")), store("main"))).toEqual([]);
+  });
+
   it("lead to the database of their application, if no other workload can be its client", () => {
     const core = app("id-core", ...mounts("config", "sealed"));
     expect(callsOf(core, app("id-front"), store("id-db"))).toEqual(["id-core>id-db"]);

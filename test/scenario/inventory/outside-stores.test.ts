@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { inventoryLines } from "../../../src/report/inventory-text.ts";
 import { storeOfChart } from "../../../src/scenario/applications/store-products.ts";
-import { annotated, compiledShop, gapsOf, resource, type Shop, withContainer } from "./support.ts";
+import { annotated, compiledShop, gapsOf, resource, type Shop, withContainer, withPod } from "./support.ts";
 
 const SIMULATED = { services: 0, workloads: 0, stores: [], nodes: 0, zones: 0, zoneTerm: "zone" };
 
@@ -32,6 +32,8 @@ describe("a store outside the manifests", () => {
     ["DATABASE_URL", "mongodb+srv://app:hunter2@a.example.com/shop", "MongoDB"],
     ["BACKEND", "a.example.com:5432", "PostgreSQL"],
     ["DB_HOST", "a.example.com", "a database"],
+    ["ConnectionStrings__Default", undefined, "a database"],
+    ["GRAPH", "bolt://a.example.com", "Neo4j"],
   ])("is named for %s=%s, and changes no label", (name, value, product) => {
     const shop = configured({ [name]: value });
     expect(missingIn(shop)).toBe(`${product} outside the manifests (${name} of web).`);
@@ -76,6 +78,47 @@ describe("a store outside the manifests", () => {
     expect(gapsOf(configured({ DATABASE_URL: undefined }, more))).toEqual([]);
     expect(gapsOf(configured({ PGHOST: "pg.example.com" }, more))).toEqual(["assumed PGHOST"]);
   });
+
+  it("is named for a workload without a Service", () => {
+    const worker = withContainer({ env: [{ name: "DB_HOST", value: "pg.example.com" }] });
+    const patches = {
+      "Deployment/reports": worker,
+      "Service/reports": { spec: { selector: { app: "web" } } },
+    };
+    expect(missingIn({ patches: { ...WITHOUT_STORE, ...patches } })).toBe(
+      "a database outside the manifests (DB_HOST of reports).",
+    );
+  });
+
+  describe("beside the database of another program", () => {
+    const blog = withContainer({ image: "wordpress:6", env: [{ name: "DB_HOST", value: "db" }] });
+    const more = { patches: { ...WITH_POSTGRES, "Deployment/reports": blog }, workload: { calls: [] } };
+    const MISSING = /^a database .*, possibly shop\/db \(DB_HOST of web\)\.$/;
+
+    it.each([undefined, "other-release-db"])("may be that one if its address is %s", (value) => {
+      expect(missingIn(configured({ DB_HOST: value }, more))).toMatch(MISSING);
+    });
+
+    it("may be a cache that it does not call", () => {
+      const patches = { ...more.patches, "Deployment/db": withContainer({ image: "redis:8" }) };
+      expect(missingIn(configured({ REDIS_URL: undefined }, { ...more, patches }))).toContain(
+        "possibly shop/db",
+      );
+    });
+
+    it("may be that one if its address is encrypted", () => {
+      const stringData = { DB_HOST: "ENC[AES256_GCM,data:a.b.c,type:str]" };
+      const secret = {
+        apiVersion: "v1",
+        kind: "Secret",
+        metadata: { name: "env", namespace: "shop" },
+        stringData,
+      };
+      const web = withContainer({ envFrom: [{ secretRef: { name: "env" } }] });
+      const patches = { ...more.patches, "Deployment/web": web };
+      expect(missingIn({ ...more, patches, objects: [secret] })).toMatch(MISSING);
+    });
+  });
 });
 
 describe("a Secret that the input lacks", () => {
@@ -87,6 +130,26 @@ describe("a Secret that the input lacks", () => {
 
   it("may name the database of a Service that users call", () => {
     expect(missingIn({ patches, workload })).toMatch(/^Secret shop\/web-env, .* database\.$/);
+  });
+
+  const mounting = (secretName: string) =>
+    withPod({
+      containers: [
+        { name: "main", image: "app:1", volumeMounts: [{ name: "files", mountPath: "/etc/app" }] },
+      ],
+      volumes: [{ name: "files", secret: { secretName } }],
+    });
+
+  it("may do so in a Service that the entry Service calls", () => {
+    const api = withContainer({ envFrom: [{ secretRef: { name: "api-env" } }] });
+    expect(missingIn({ patches: { "Deployment/db": api }, workload })).toMatch(/^Secret shop\/api-env, /);
+  });
+
+  it("may do so as a mounted configuration, but not as a certificate", () => {
+    const missingWith = (name: string) =>
+      missingIn({ patches: { ...WITHOUT_STORE, "Deployment/web": mounting(name) }, workload });
+    expect(missingWith("web-config")).toMatch(/^Secret shop\/web-config, /);
+    expect(missingWith("web-tls")).toBe("nothing.");
   });
 
   it("is not named if the Service has a database", () => {
@@ -118,6 +181,20 @@ describe("the order of the gaps", () => {
     ]);
     expect(missingIn(shop)).toMatch(
       /^MongoDB \(HelmRelease shop\/data\); Redis or Valkey \(HelmRelease shop\/cache\); EdgeProxy/,
+    );
+  });
+
+  it("starts with a folder that is named after a database, which explains the addresses and Secrets", () => {
+    const omittedSources = ["docs", "charts/shop-neo4j"].map((path) => ({
+      path,
+      reason: "it is not rendered",
+    }));
+    const web = withContainer({
+      env: [{ name: "NEO4J_URI", value: "bolt://graph:7687" }],
+      envFrom: [{ secretRef: { name: "web-env" } }],
+    });
+    expect(missingIn({ patches: { "Deployment/web": web }, spec: { omittedSources } })).toBe(
+      "Neo4j (charts/shop-neo4j); docs.",
     );
   });
 

@@ -111,6 +111,8 @@ describe("the path of an objective", () => {
     expect(gapsOf(unlisted)).toEqual(DECIDING);
     const assumptions = [{ accepts: "hiddenCall", text: "only reports use pg" }];
     expect(gapsOf({ ...unlisted, spec: { assumptions } })).toEqual(OFF_PATH);
-    expect(gapsOf({ ...unlisted, patches, spec: { assumptions } })).toEqual(DECIDING);
+    // Without the doubt, the Secret may name another database.
+    const withSecret = gapsOf({ ...unlisted, patches, spec: { assumptions } });
+    expect(withSecret).toEqual(["assumed secret/shop/external", ...DECIDING]);
   });
 });

@@ -58,8 +58,14 @@ export function workloadsWithoutService({ running, settings }: ServiceGraph): Wo
  * Returns the settings that lead to a data store which is outside the manifests, or whose address is. Only the first
  * of each workload is named, and never its value. `described` are the settings that lead to an entry of `spec.external`.
  */
-export function unknownStores(graph: ServiceGraph, described: readonly Setting[]): string[] {
-  const addresses = outsideAddressesIn(graph).filter(({ setting }) => !described.includes(setting));
+export function unknownStores(
+  graph: ServiceGraph,
+  configuration: PodConfiguration,
+  described: readonly Setting[],
+): string[] {
+  const addresses = outsideAddressesIn(graph, configuration).filter(
+    ({ setting }) => !described.includes(setting),
+  );
   return [...Map.groupBy(addresses, ({ from }) => from).values()]
     .flatMap((ofWorkload) => ofWorkload.slice(0, 1))
     .map(({ from, setting }) => `${setting.name} of ${nameOf(from)}`);

@@ -98,7 +98,7 @@ function assumedAbsent(
         `no other Service calls ${list} (the manifests show no such call, but an address can be built into an image)`,
     ),
     ...stated(
-      unknownStores(graph, described),
+      unknownStores(graph, configuration, described),
       FIELD,
       (list) => `data stores that the manifests do not show never fail: ${list}`,
     ),
