@@ -40,6 +40,7 @@ import {
   runs,
 } from "./roles.ts";
 import type { ServiceGraph } from "./service-graph.ts";
+import { isGeneralPurpose } from "./store-names.ts";
 
 const SHARED_NAMESPACE =
   /^(?:platform|infra(?:structure)?|shared|common|data|storage|middleware|db|databases?)s?$/;
@@ -92,12 +93,19 @@ function suspectsOf(store: Service, frontEnds: readonly FrontEnd[], graph: Servi
   const others = frontEnds.filter(({ reached }) => !includesStore(reached, store, graph));
   const isUnclaimed = others.length === frontEnds.length;
   const isShared = isSharedNamespace(namespace, graph);
+  const isMainDatabase = graph.backends.get(store)?.some(isGeneralPurposeDatabase) === true;
   return others.filter(({ workload, reached, hiding }) => {
     const isNeighbour = workload.metadata.namespace === namespace;
     const [lacksDatabase, isHiding] = [!reached.some(isDatabase), hiding.length > 0];
     if (isUnclaimed) return isNeighbour || (isShared && (isHiding || lacksDatabase));
-    return (isNeighbour || isShared) && isHiding && lacksDatabase;
+    // A broker or an index does not take the place of the main database.
+    const lacksAlike = isMainDatabase ? !reached.some(isGeneralPurposeDatabase) : lacksDatabase;
+    return (isNeighbour || isShared) && isHiding && lacksAlike;
   });
+}
+
+function isGeneralPurposeDatabase(workload: WorkloadObject): boolean {
+  return isDatabase(workload) && isGeneralPurpose(workload);
 }
 
 function includesStore(workloads: readonly WorkloadObject[], store: Service, graph: ServiceGraph): boolean {

@@ -53,6 +53,14 @@ describe("a database in the namespace of an entry Service", () => {
       expect(suspected(shop, site("blog", reading(name)), store("db"))).toEqual([]);
   });
 
+  it("is suspected of a second entry Service with hidden settings, although that has a broker", () => {
+    const env = [{ name: "STORE_HOST", value: "queue" }];
+    const blog = site("blog", withContainer({ env, envFrom: [{ secretRef: { name: "settings" } }] }));
+    expect(suspected(site("shop", naming("db")), blog, store("db"), store("queue", "rabbitmq:4"))).toEqual([
+      "blog db",
+    ]);
+  });
+
   it("is suspected if its call seems optional, unless that is for telemetry", () => {
     const withVariable = (name: string) =>
       suspected(site("web", pod("app:1", { [name]: "db" })), store("db"));
