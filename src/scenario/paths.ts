@@ -33,6 +33,19 @@ export function shownPath(
   return baseFiles?.includes(path) ? relativePath(file, path) : pathFrom(file, path);
 }
 
+/** Like {@link shownPath}, but a file outside the scenario's folder keeps its path if another of `paths` has the same name. */
+export function distinctPaths(
+  document: Pick<YamlDocument, "file" | "baseFiles">,
+  paths: readonly string[],
+): (path: string) => string {
+  const byName = Map.groupBy(new Set(paths), (path) => shownPath(document, path));
+  return (path) => {
+    const name = shownPath(document, path);
+    const isAmbiguous = byName.get(name)?.some((other) => other !== path) === true;
+    return isAmbiguous ? relativePath(document.file, path) : name;
+  };
+}
+
 /** Returns the path that `file` would use for `path`, also if that is in another folder. */
 export function relativePath(file: string, path: string): string {
   return withSlashes(relative(dirname(file), path));

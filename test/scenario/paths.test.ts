@@ -1,7 +1,7 @@
 import { posix, win32 } from "node:path";
 import { describe, expect, it } from "vitest";
 import { candidatePaths } from "../../src/kube/read/files.ts";
-import { mapPaths, pathBeside, pathInFolder } from "../../src/scenario/paths.ts";
+import { distinctPaths, mapPaths, pathBeside, pathInFolder } from "../../src/scenario/paths.ts";
 import { scenarioSchema } from "../../src/scenario/schema/scenario.ts";
 
 describe("paths in a scenario", () => {
@@ -16,6 +16,12 @@ describe("paths in a scenario", () => {
     ["x/scenario.yaml", "C:\\all\\shop.yaml", "C:\\all\\shop.yaml"],
   ])("next to %s, %s resolves to %s", (file, path, expected) => {
     expect(pathBeside(file, path)).toBe(expected);
+  });
+
+  it("are shown with their folders if two files outside the scenario's folder have one name", () => {
+    const paths = ["web/pods.yaml", "db/pods.yaml", "db/claim.yaml", "db/claim.yaml"];
+    const shownName = distinctPaths({ file: "study/scenario.yaml" }, paths);
+    expect(paths.map(shownName)).toEqual(["../web/pods.yaml", "../db/pods.yaml", "claim.yaml", "claim.yaml"]);
   });
 
   it("keep their file name in another folder", () => {

@@ -46,7 +46,7 @@ import { isEvidence, type RawManifest } from "../evidence/manifests.ts";
 import { isBackupResource } from "../evidence/shown-copies.ts";
 import { checkStoreReferences } from "../evidence/store-references.ts";
 import { type CopiedGaps, isCopiedGaps, readCopiedGaps } from "../inventory/copied-gaps.ts";
-import { pathBeside, relativePath, shownPath } from "../paths.ts";
+import { distinctPaths, pathBeside, relativePath } from "../paths.ts";
 import { checkReleaseNames, type ManifestsEntry, renderedDocuments } from "../rendered-sources.ts";
 import { type DistributionSpec, durationUs, ratePerSecond, variateUs } from "../scalars.ts";
 import type { AdmissionPlugin } from "../schema/control-plane.ts";
@@ -320,6 +320,10 @@ function readTogether(
       return { file: `${file}${INLINE}${index}`, ...position };
     },
   }));
+  const shownName = distinctPaths(
+    { ...place.document, file: scenarioFile },
+    documents.map(({ file }) => file),
+  );
   const keep = (manifest: RawManifest): void => {
     if (isEvidence(manifest)) rawManifests.push(manifest);
     if (manifest.kind !== "Pod" && manifest.kind !== "Node") manifests.push(manifest);
@@ -351,7 +355,7 @@ function readTogether(
           settingLines,
           object,
           field,
-          (file) => shownPath({ ...place.document, file: scenarioFile }, withoutInlineMarker(file)),
+          (file) => shownName(withoutInlineMarker(file)),
           settingsOfCluster,
         );
     },
