@@ -10,8 +10,7 @@ import { listAt, textAt, valueAt } from "../../base/units/plain-data.ts";
 import type { PodSpec } from "../../kube/api/pods.ts";
 import type { Field } from "../../kube/read/field.ts";
 
-const CONTROLLER_NAMESPACE =
-  /^(?:kube|metallb|longhorn)-system$|^(?:keda$|openshift-)|(?:^|-)operators?(?:-system)?$/;
+const CONTROLLER_NAMESPACE = /^kube-system$|^openshift-|(?:^|-)operators?(?:-system)?$/;
 const KUBERNETES_IMAGE = /^(?:registry\.k8s\.io|k8s\.gcr\.io)\//;
 /** Kubebuilder and the Operator SDK give this name to the Deployments that they generate. */
 const GENERATED_NAME = /(?:^|-)controller-manager$/;
