@@ -142,23 +142,11 @@ function stoppedWorkloads(conditions: readonly ConditionRow[], run: OutageRun, f
   );
 }
 
-/**
- * A repair that comes before the failure has settled shows nothing, because a replacement could still have started. If requests
- * need the workload, the RTO of their Service shows the outage.
- */
+/** If requests need a workload, the RTO of their Service shows its outage. */
 function stoppedUntilRepair(run: OutageRun, facts: TrialFacts): string[] {
-  const awaitedRepair = ({ failure, atUs, endedUs, capacity, lostClusters }: FailureRow): boolean => {
-    if (endedUs === null || capacity?.firstPodUs === undefined || lostClusters) return false;
-    const { settlingUs = Infinity } =
-      facts.failures?.find(({ name }) => name === failureNameOf(failure)) ?? {};
-    const lengthUs = endedUs - atUs;
-    return (
-      lengthUs >= settlingUs &&
-      (capacity.firstPodUs ?? Infinity) >= lengthUs &&
-      !isProviderRepair(run, endedUs)
-    );
-  };
-  const rows = run.failures.filter(awaitedRepair);
+  const rows = run.failures.filter(
+    (row) => !row.lostClusters && firstPodAwaitedRepair(row, facts) && !isProviderRepair(run, row.endedUs),
+  );
   const stoppedWithPeers = ({ workload, failure }: FailureRow): boolean =>
     peersOf(workload, facts).every((peer) =>
       rows.some((row) => row.workload === peer && row.failure === failure),
@@ -167,6 +155,17 @@ function stoppedUntilRepair(run: OutageRun, facts: TrialFacts): string[] {
     .filter(stoppedWithPeers)
     .map(({ workload }) => workload)
     .filter((of) => workloadKindOfSubject(of)?.size === "replicas" && !servesRequests(of, run, facts));
+}
+
+/** After an early repair, that needs a replacement which waited for it. Otherwise one could still have started elsewhere. */
+function firstPodAwaitedRepair(row: FailureRow, { failures }: TrialFacts): boolean {
+  const { failure, atUs, endedUs, capacity, stages } = row;
+  if (endedUs === null || capacity?.firstPodUs === undefined) return false;
+  const repairedUs = endedUs - atUs;
+  if ((capacity.firstPodUs ?? Infinity) < repairedUs) return false;
+  const { settlingUs = Infinity } = failures?.find(({ name }) => name === failureNameOf(failure)) ?? {};
+  const wasEvicted = (stages.evicted ?? Infinity) < repairedUs;
+  return repairedUs >= settlingUs || (wasEvicted && capacity.spans.some(({ stage }) => stage === "repaired"));
 }
 
 /** The workloads of one store or one Service, such as one for each zone, count together. The result includes `workload`. */

@@ -17,11 +17,14 @@ async function answerOf(workers: readonly object[], objectives: readonly object[
 }
 
 describe("a worker without an objective", () => {
-  it("gives a warning if it has no running pod until the repair", async () => {
-    const { verdict, judgement } = await answerOf(PINNED, []);
-    expect(verdict.status).toBe("warn");
-    expect(judgement.reasons).toMatchObject([{ kind: "noRunningPod", of: WORKER }]);
-  });
+  it.each(["8m", "15m"])(
+    "gives a warning if it has no running pod until a repair after %s",
+    async (repairAfter) => {
+      const { verdict, judgement } = await answerOf(PINNED, [], repairAfter);
+      expect(verdict.status).toBe("warn");
+      expect(judgement.reasons).toMatchObject([{ kind: "noRunningPod", of: WORKER }]);
+    },
+  );
 
   it("passes if one of its pods survives", async () => {
     expect((await answerOf(SPREAD, [])).verdict.status).toBe("pass");
