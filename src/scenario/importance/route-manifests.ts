@@ -54,7 +54,7 @@ function rulesOf(kind: string, spec: unknown): Rule[] {
       return [{ hosts: [textAt(spec, "host")], path: textAt(spec, "path"), target: valueAt(spec, ["to"]) }];
     case "IngressRoute":
     case "IngressRouteTCP":
-      return listAt(spec, "routes").map(traefikRule);
+      return listAt(spec, "routes").map(ruleWithMatcher);
     case "HTTPProxy":
       return listAt(spec, "routes").map((route) => ({
         hosts: [textAt(spec, "virtualhost", "fqdn")],
@@ -73,7 +73,7 @@ function rulesOf(kind: string, spec: unknown): Rule[] {
 }
 
 /** Its matcher is an expression such as ``Host(`shop.example`) && PathPrefix(`/api`)``. */
-function traefikRule(route: unknown): Rule {
+function ruleWithMatcher(route: unknown): Rule {
   const argumentsOf = (matcher: RegExp): string[] =>
     Array.from(textAt(route, "match").matchAll(matcher), ([, value = ""]) => value);
   const hosts = argumentsOf(/\bHost(?:SNI)?\(`([^`]*)`/g);
