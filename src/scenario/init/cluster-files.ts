@@ -31,6 +31,15 @@ export function isEmptyList(file: string, from: FileSource): boolean {
   return textAt(first.data, "kind").endsWith("List") && listAt(first.data, "items").length === 0;
 }
 
+export function isEmptyFile(file: string, from: FileSource): boolean {
+  if (!isManifestFile(file, from)) return false;
+  // A snapshot may be huge, so only its first piece is read.
+  const chunks = from.readChunks?.(file);
+  if (chunks === undefined) return false;
+  const [first] = chunks;
+  return (first?.length ?? 0) === 0;
+}
+
 function isManifestFile(file: string, from: FileSource): boolean {
   return /\.(?:ya?ml|json)$/.test(file) && from.list(file) === undefined;
 }

@@ -438,6 +438,18 @@ it("does not count a ConfigMap as ignored if a workload reads it", async () => {
   expect(warnings).toContainEqual(expect.stringMatching(/ignored .*: 1 ConfigMap$/));
 });
 
+it("warns about an empty file only if the user names it", async () => {
+  const warningsFor = async (paths: readonly string[]): Promise<string[]> => {
+    const { result, warnings } = initIn({ "web.yaml": WEB, "cluster.yaml": "" }, paths);
+    await result;
+    return warnings;
+  };
+  expect(await warningsFor([".", "cluster.yaml"])).toEqual([
+    expect.stringContaining("cluster.yaml: warning: it is empty"),
+  ]);
+  expect(await warningsFor(["."])).toEqual([]);
+});
+
 describe("The nodes of a running cluster", () => {
   const CLUSTER = kubectlList([
     eksNode(1, "a"),

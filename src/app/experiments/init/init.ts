@@ -8,7 +8,7 @@ import type { ImportedScenario } from "../../../experiments/import/write-scenari
 import { BadInput } from "../../../experiments/input/bad-input.ts";
 import { isPiped, refuseToOverwrite, userFiles, writeFiles } from "../../../experiments/input/files.ts";
 import type { AdviseOnSource } from "../../../kube/read/unrendered-sources.ts";
-import { isEmptyList } from "../../../scenario/init/cluster-files.ts";
+import { isEmptyFile, isEmptyList } from "../../../scenario/init/cluster-files.ts";
 import { generateScenario } from "../../../scenario/init/generate.ts";
 import { SCENARIO_FILE } from "../../../scenario/init/starter.ts";
 import { parseSites } from "../../../scenario/init/study/sites.ts";
@@ -84,6 +84,9 @@ export async function initScenario(
   const name = projectName(paths, out);
   const displayName = projectDisplayName(paths, out);
   const from = userFiles();
+  // A command that fails leaves such a file behind the shell's `>`.
+  for (const path of paths.filter((path) => !isPiped(path) && isEmptyFile(path, from)))
+    warn(`${path}: warning: it is empty, so the command that wrote it may have failed`);
   // The help and the other commands do not need the modules of the check.
   const { withReferencedSources } = await import("./sources.ts");
   const { choice, ...input } = await withReferencedSources(paths, from, {
