@@ -10,8 +10,6 @@ import { SECOND } from "../../base/units/time.ts";
 import { VERSION } from "../../base/version.ts";
 import type { Execution } from "../../experiments/execution/execute.ts";
 import { folderOfAllShards } from "../../experiments/execution/shard-folders.ts";
-import { userFiles } from "../../experiments/input/files.ts";
-import { scenarioFile } from "../../experiments/input/shipped.ts";
 import { withoutRuns } from "../../experiments/statistics/summary.ts";
 import { variantComparison } from "../../report/comparison/variants.ts";
 import { releasedLayoutsTable, requestLatencyOf } from "../../report/layouts.ts";
@@ -23,7 +21,6 @@ import { reportLines } from "../../report/terminal/report.ts";
 import type { Line } from "../../report/terminal/styles.ts";
 import { tornadoExtras } from "../../report/terminal/tornado.ts";
 import type { ExperimentDetails } from "../experiments/open.ts";
-import { withOpenablePaths } from "./cited-paths.ts";
 import type { Terminal } from "./terminal.ts";
 
 export function resultLines(...input: Parameters<typeof linesOfKind>): Line[] {
@@ -34,23 +31,14 @@ function linesOfKind(
   execution: Execution<ExperimentDetails>,
   showDetails: boolean,
   { width, program }: Pick<Terminal, "width" | "program">,
-  givenFile?: string,
 ): Line[] {
   const { head, details, verdicts, folder, files } = execution;
   const layout = { width, program, folder, files, showAll: showDetails };
   switch (details?.kind) {
     case undefined:
       return shardLines(execution, program);
-    case "Scenario": {
-      const inputs = head.inputs.files.map(({ file }) => file);
-      const problems = details.report.unmodelled ?? [];
-      const scenario = givenFile === undefined ? undefined : scenarioFile(givenFile, userFiles());
-      const answer =
-        scenario === undefined
-          ? details.answer
-          : withOpenablePaths(details.answer, { scenario, inputs, problems });
-      return reportLines({ ...details, answer, details: showDetails, folder, files, width, program });
-    }
+    case "Scenario":
+      return reportLines({ ...details, details: showDetails, folder, files, width, program });
     case "Study":
       return [
         // The summary of a shard covers only its own runs, and would otherwise look like that of the whole study.

@@ -25,15 +25,10 @@ import { type Terminal, warningsTo } from "./terminal.ts";
 
 type RunSelection = Pick<ExecutionOptions, "shard"> & { readonly failure?: string };
 
-interface GivenFile {
-  /** The path of the experiment's file, as the user gave it. */
-  readonly file?: string;
-}
-
 /** Opens and runs the experiment, prints its results and returns the exit code. */
 export function runAndShow(
   open: () => Experiment<ExperimentDetails> | Promise<Experiment<ExperimentDetails>>,
-  options: ExecutionOptions & GivenFile,
+  options: ExecutionOptions,
   terminal: Terminal,
 ): Promise<number> {
   return withGroupedWarnings(terminal, { details: options.details }, (grouping) =>
@@ -45,7 +40,7 @@ export function runAndShow(
 
 async function runOpened(
   experiment: Experiment<ExperimentDetails>,
-  options: ExecutionOptions & GivenFile,
+  options: ExecutionOptions,
   terminal: Terminal,
   display: ProgressDisplay,
 ): Promise<number> {
@@ -85,17 +80,17 @@ async function runOpened(
 /** Prints the results and the errors, opens the report if asked to, and returns the exit code. */
 export async function show(
   execution: Execution<ExperimentDetails>,
-  options: OutputOptions & RunSelection & GivenFile,
+  options: OutputOptions & RunSelection,
   terminal: Terminal,
 ): Promise<number> {
   const { details, runs, warnings, writeErrors, failed, folder, files } = execution;
   if (details !== undefined || runs.skipped === 0) {
     terminal.onJson?.(JSON.stringify(jsonDocument(execution)));
-    terminal.onDetails?.(resultLines(execution, true, terminal, options.file));
+    terminal.onDetails?.(resultLines(execution, true, terminal));
     if (options.json === true) terminal.out(JSON.stringify(jsonDocument(execution), undefined, 2));
     else if (options.quiet !== true) {
       for (const warning of warnings) warningsTo(terminal)(`warning: ${warning}`);
-      terminal.styled(resultLines(execution, options.details === true, terminal, options.file));
+      terminal.styled(resultLines(execution, options.details === true, terminal));
     }
   }
   for (const line of writeErrors) terminal.err(line);

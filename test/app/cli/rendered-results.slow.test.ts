@@ -95,7 +95,7 @@ function unpacked(base64: string): string {
 describe.skipIf(!isOnPath("helm"))("the results of a chart with random values and credentials", () => {
   it("blame the value, and have the same bytes from another folder, on workers and from shards", async () => {
     expect(await run(`run ${FILE} --out chart/first`, 1)).toContain(
-      "See production.yaml:2, value replicaCount.",
+      "See ../production.yaml:2, value replicaCount.",
     );
     await space.runPrinted("seatrial run scenario.yaml --workers 2 --out ../second", "study");
     expect(space.allTexts("second")).toEqual(space.allTexts("chart/first"));
@@ -130,7 +130,7 @@ describe.skipIf(!isOnPath("helm"))("the results of a chart with random values an
       "{ maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway, labelSelector: {} }";
     space.write("production.yaml", `password: MARKED-file\nreplicaCount: 2\nspread: [${spread}]\n`);
     space.write(FILE, scenario(source, "centre: c", 1));
-    expect(await run(`run ${FILE} --out out`, 1)).toContain("See production.yaml:3, value spread");
+    expect(await run(`run ${FILE} --out out`, 1)).toContain("See ../production.yaml:3, value spread");
     const [witness] = Object.keys(space.allTexts("out")).filter((file) => file.endsWith(".yaml"));
     expect(space.read(`out/${witness}`)).toContain(text);
     await run(`run out/${witness} --out out/again`, 1);
@@ -168,7 +168,7 @@ describe.skipIf(!isOnPath("kustomize"))("the results of an overlay", () => {
     space.write("base/web.yaml", BASE);
     space.write("production/kustomization.yaml", OVERLAY);
     space.write(FILE, scenario("{ kustomization: ../production }"));
-    expect(await run(`run ${FILE} --out out`, 1)).toContain("See production/kustomization.yaml:5.");
+    expect(await run(`run ${FILE} --out out`, 1)).toContain("See ../production/kustomization.yaml:5.");
     await run(`run ${FILE} --shard 1/2 --out shards`, 0);
     space.write("base/web.yaml", BASE.replace("500m", "600m"));
     await run(`run ${FILE} --shard 2/2 --out shards`, 0);

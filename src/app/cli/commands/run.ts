@@ -96,6 +96,6 @@ function start(file: string, { policy, ...others }: Options, terminal: Terminal)
       import("../experiment.ts"),
     ]);
     const open = () => openFile(file, { ...options, defaultPolicies: "first", expectRuns });
-    return runAndShow(open, { ...options, file }, terminal);
+    return runAndShow(open, options, terminal);
   });
 }
