@@ -489,21 +489,6 @@ describe("The nodes of a running cluster", () => {
     expect((await manifests())?.match(/nodes\.yaml/g)).toHaveLength(1);
   });
 
-  it("are not asked for their classes again if the earlier answer had no UIDs", async () => {
-    const spec = {
-      accessModes: ["ReadWriteMany"],
-      storageClassName: "efs-sc",
-      resources: { requests: { storage: "1Gi" } },
-    };
-    const claim = { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data" }, spec };
-    const files = {
-      "web.yaml": WEB,
-      "claim.yaml": JSON.stringify(claim),
-      "real-cluster.yaml": CLUSTER.replaceAll(/^ +uid: .*\n/gm, ""),
-    };
-    expect(await initIn(files, [".", "real-cluster.yaml"]).result).toMatchObject({ clusterStep: undefined });
-  });
-
   it("are lost by their workloads if they are many in one zone", async () => {
     const nodes = kubectlList(Array.from({ length: 13 }, (_, index) => eksNode(index, "a")));
     const { file, result } = initIn({ "web.yaml": WEB, "nodes.yaml": nodes }, ["."]);

@@ -31,7 +31,6 @@ interface FirstOptions extends InitSourceOptions {
 }
 
 const NAME = "real-cluster";
-const STEP_FILE = new RegExp(String.raw`^${NAME}(?:-\d+)?\.yaml$`);
 
 /** Returns nothing if the cluster has nothing to add. `paths` and the options are those that gave the facts. */
 export function clusterStepFor(
@@ -39,7 +38,7 @@ export function clusterStepFor(
   paths: readonly string[],
   { out, strict, values = [], set = [], environment }: FirstOptions,
 ): ClusterStep | undefined {
-  const resources = guessedResources(facts, paths);
+  const resources = guessedResources(facts);
   if (resources.length === 0) return undefined;
   const folder = freeFolderIn(normalised(out));
   const file = `${folder}.yaml`;
@@ -57,16 +56,11 @@ export function clusterStepFor(
   return { resources, file, args };
 }
 
-function guessedResources(
-  { objects, knowsNodes }: ClusterFacts,
-  paths: readonly string[],
-): ClusterStep["resources"] {
+function guessedResources({ objects, knowsNodes }: ClusterFacts): ClusterStep["resources"] {
   // A class that is still unknown after the cluster was asked does not exist there, and asking again would not help.
-  // The name of an earlier step's file shows that too, because its list may be empty, or stripped of its UIDs.
-  const wasAsked =
-    objects.some(
-      (object) => (object.kind === "Node" || object.kind === "StorageClass") && isOfCluster(object),
-    ) || paths.some((path) => STEP_FILE.test(posix.basename(normalised(path))));
+  const wasAsked = objects.some(
+    (object) => (object.kind === "Node" || object.kind === "StorageClass") && isOfCluster(object),
+  );
   if (!knowsNodes) return wasAsked ? ["nodes"] : ["nodes", "storageclasses"];
   const lacksClass = assumedStorage(objects).some(({ kind }) => kind === "StorageClass");
   return lacksClass && !wasAsked ? ["storageclasses"] : [];
