@@ -19,6 +19,8 @@ import {
   type PersistentVolumeClaim,
   type StorageClass,
 } from "../api/storage.ts";
+import { LABEL_HOSTNAME } from "../api/well-known.ts";
+import type { WorkloadObject } from "../api/workloads.ts";
 import type { ProviderName } from "../providers/table.ts";
 import { topLevelObjects } from "../rules/snapshot/workloads.ts";
 import { isWorkload, podSpecOf, scaleTargetOf, subjectOf, workloadSize } from "../rules/workload-kinds.ts";
@@ -226,7 +228,8 @@ function podCountOn(namespace: string, name: string, objects: readonly Kubernete
   const workloads = topLevelObjects(objects)
     .filter(isWorkload)
     .filter(({ metadata }) => metadata.namespace === namespace)
-    .filter(({ template }) => template.spec.volumes.some(({ claimName }) => claimName === name));
+    .filter(({ template }) => template.spec.volumes.some(({ claimName }) => claimName === name))
+    .filter((workload) => !joinsAnotherPod(workload));
   let [lasting, ofLargestJob] = [0, 0];
   for (const workload of workloads) {
     const autoscaler = autoscalers.find((object) => scaleTargetOf(object) === subjectOf(workload));
@@ -235,6 +238,12 @@ function podCountOn(namespace: string, name: string, objects: readonly Kubernete
     else lasting += count;
   }
   return Math.max(lasting, ofLargestJob);
+}
+
+/** That is the usual way to share a ReadWriteOnce disk, so such pods are no sign of a file share. */
+function joinsAnotherPod({ template }: WorkloadObject): boolean {
+  const terms = template.spec.affinity?.podAffinity?.required ?? [];
+  return terms.some(({ topologyKey }) => topologyKey === LABEL_HOSTNAME);
 }
 
 interface AssumedClass {

@@ -132,6 +132,17 @@ describe("a missing claim", () => {
     },
   );
 
+  it("is a disk if its second pod must run on the node of the first", () => {
+    const term = { labelSelector: { matchLabels: { app: "writer" } }, topologyKey: "kubernetes.io/hostname" };
+    const reader = workload("Deployment", "reader", 1, {
+      affinity: { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } },
+      volumes: [{ name: "data", persistentVolumeClaim: { claimName: "spool" } }],
+    });
+    expect(accessModesIn(generated([mounting("writer", "spool"), reader]))).toEqual({
+      spool: "ReadWriteOnce",
+    });
+  });
+
   it("is a share if an autoscaler can add a second pod", () => {
     const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" };
     const autoscaler = {
