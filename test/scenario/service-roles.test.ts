@@ -321,6 +321,14 @@ it.each([
   expect(roles.internal.map((internal) => internal.isAuxiliary)).toEqual([isAuxiliary]);
 });
 
+it("an operator with a ServiceAccount is auxiliary without its roles", () => {
+  const name = "tenant-operator";
+  const containers = [{ name: "main", image: "tenants:1" }];
+  const operator = workload("Deployment", name, 1, { containers, serviceAccountName: name });
+  const { roles } = open(init([...app("web", BALANCED), operator, service(name, name)]));
+  expect(roles.internal).toMatchObject([{ isAuxiliary: true }]);
+});
+
 it("a worker is auxiliary if it makes backups or is annotated so", () => {
   const annotated = workload("Deployment", "report", 1);
   const annotations = { "seatrial.dev/importance": "auxiliary" };

@@ -12,8 +12,8 @@ import type { Field } from "../../kube/read/field.ts";
 
 const CONTROLLER_NAMESPACE = /^kube-system$|^openshift-|(?:^|-)operators?(?:-system)?$/;
 const KUBERNETES_IMAGE = /^(?:registry\.k8s\.io|k8s\.gcr\.io)\//;
-/** Kubebuilder and the Operator SDK give this name to the Deployments that they generate. */
-const GENERATED_NAME = /(?:^|-)controller-manager$/;
+/** Kubebuilder and the Operator SDK generate the first name. Unlike `controller`, the second is rare among applications. */
+const CONTROLLER_NAME = /(?:^|-)(?:controller-manager|operator)$/;
 const WRITE_VERBS: readonly unknown[] = ["create", "update", "patch", "delete"];
 
 interface ObjectName {
@@ -24,7 +24,7 @@ interface ObjectName {
 export function isKnownController({ namespace, name }: ObjectName, { containers }: PodSpec): boolean {
   return (
     CONTROLLER_NAMESPACE.test(namespace) ||
-    GENERATED_NAME.test(name) ||
+    CONTROLLER_NAME.test(name) ||
     containers.some(({ image }) => KUBERNETES_IMAGE.test(image))
   );
 }
