@@ -15,6 +15,7 @@ import { isWorkload } from "../../kube/rules/workload-kinds.ts";
 import { anySign } from "../applications/signs.ts";
 import { type HiddenSettings, isMarkedAsHidden } from "./named-services.ts";
 import { isBackEnd, isDatabase, isDataStore } from "./roles.ts";
+import { sealedKeysOf } from "./secret-templates.ts";
 
 /**
  * - `storeAddress`: a variable such as `DATABASE_URL`.
@@ -39,8 +40,9 @@ const STORE_ADDRESS = new RegExp(
   `(?:^|_)(?:${STORE_WORD})_{0,2}(?:${ADDRESS_WORD})$|^connection_?strings?(?:$|__|:)`,
   "i",
 );
+/** Sentry's DSN is that of an error tracker. */
 const STORE_SETTING = new RegExp(
-  `(?<![a-z])(?:${STORE_WORD}|dsn|sql|connection_?strings?)(?![a-z])|^PG[A-Z]+$`,
+  `(?<![a-z])(?:${STORE_WORD}|(?<!sentry_)dsn|sql|connection_?strings?)(?![a-z])|^PG[A-Z]+$`,
   "i",
 );
 const CACHE = new RegExp(
@@ -99,26 +101,30 @@ export function hiddenSettingsToCopy(
     .map((from) => ({ from, isHidden: true }));
 }
 
-/** An encrypted Secret shows its keys, so an import of it stands for one variable per entry. */
+/** An encrypted or sealed Secret shows its keys, so an import of it stands for one variable per entry. */
 function hiddenPartsOf(
   reference: SourceReference,
   namespace: string,
   configuration: PodConfiguration,
 ): SourceReference[] {
   const { kind, name, key, by } = reference;
-  if (!configuration.hasSource(kind, namespace, name)) return [reference];
+  const withKey = (entry: string): SourceReference => ({
+    ...reference,
+    key: entry,
+    isOptional: false,
+    ...(by === "import" && { by: "variable", givenAs: entry }),
+  });
+  if (!configuration.hasSource(kind, namespace, name)) {
+    const keys = kind === "Secret" && by === "import" ? sealedKeysOf(namespace, name, configuration) : [];
+    return keys?.length ? keys.map(withKey) : [reference];
+  }
   if (kind !== "Secret") return [];
   const entries = configuration
     .entriesOfSecret(namespace, name)
     .filter((entry) => key === undefined || entry.name === key);
   // A controller can fill a Secret that the input has only as an empty object.
   if (by === "variable" && entries.length === 0 && !reference.isOptional) return [reference];
-  return entries.filter(isEncrypted).map((entry) => ({
-    ...reference,
-    key: entry.name,
-    isOptional: false,
-    ...(by === "import" && { by: "variable", givenAs: entry.name }),
-  }));
+  return entries.filter(isEncrypted).map((entry) => withKey(entry.name));
 }
 
 function contentOf(reference: SourceReference): HiddenContent | undefined {

@@ -32,6 +32,18 @@ export function templateSettings(configuration: PodConfiguration): (workload: Wo
     );
 }
 
+/** Returns undefined unless a SealedSecret creates the Secret. Only its values are encrypted. */
+export function sealedKeysOf(
+  namespace: string,
+  name: string,
+  configuration: PodConfiguration,
+): string[] | undefined {
+  const sealed = configuration
+    .resources("bitnami.com", "SealedSecret")
+    .find((resource) => nameIn(resource) === name && namespaceOf(resource) === namespace);
+  return sealed && Object.keys(mappingAt(sealed.value, "spec", "encryptedData"));
+}
+
 /** The keys are those of `Setting.source`. The fields follow the API references of External Secrets and Sealed Secrets. */
 function templatesIn(configuration: PodConfiguration): Map<string, Field> {
   const external = configuration.resources("external-secrets.io", "ExternalSecret").map((resource) => ({

@@ -132,6 +132,15 @@ describe("a back end", () => {
     expect(suspected(site("web", reading("STRIPE_API_URL")), site("api"))).toEqual([]);
   });
 
+  it("is suspected only if a key of a SealedSecret can hold its address", () => {
+    const withKey = (key: string) => {
+      const spec = { encryptedData: { [key]: "AgB4" } };
+      const sealed = object("bitnami.com/v1alpha1", "SealedSecret", "settings", { spec });
+      return suspected(site("web", SEALED), site("api"), [sealed]);
+    };
+    expect([withKey("API_URL"), withKey("SENTRY_DSN")]).toEqual([["web api"], []]);
+  });
+
   it("is not suspected if the front end has a database or another back end", () => {
     const sealedNaming = (value: string) =>
       withContainer({ env: [{ name: "STORE_HOST", value }], envFrom: [{ secretRef: { name: "settings" } }] });
