@@ -56,6 +56,8 @@ export interface Subject {
   readonly causedBy?: string | undefined;
   /** Set if it began before the failure. Such a run has no recovery time. */
   readonly wasDown?: boolean;
+  /** Set if it is a workload that was left without a running pod. */
+  readonly hasStopped?: boolean;
 }
 
 const NONE: Explanation = { cause: [] };
@@ -108,7 +110,14 @@ function explainTopic(sources: FactSources, judgement: Judgement, { reason, obje
   const { kind } = deciding.kind === "internalHarm" ? deciding.reason : deciding;
   const found = harm
     ? harmExplanation(
-        { harm, of: deciding.of, failure: deciding.failure, causedBy, wasDown: kind === "wasDown" },
+        {
+          harm,
+          of: deciding.of,
+          failure: deciding.failure,
+          causedBy,
+          wasDown: kind === "wasDown",
+          hasStopped: kind === "noRunningPod",
+        },
         sources,
       )
     : NONE;
@@ -149,7 +158,7 @@ function under(failure: string | undefined, sources: FactSources): FactSources {
 }
 
 export function harmExplanation(
-  { harm, of, failure, causedBy, wasDown }: Subject,
+  { harm, of, failure, causedBy, wasDown, hasStopped }: Subject,
   all: FactSources,
 ): Explanation {
   const sources = under(failure, all);
@@ -170,7 +179,9 @@ export function harmExplanation(
       // Pods that are missing for the same reason for which requests fail have one cause.
       return keepsRequestsFailing(of, sources)
         ? (outageExplanation(undefined, sources) ?? NONE)
-        : (stateExplanation(of, sources) ?? (of === "etcd" ? quorumExplanation(sources) : undefined) ?? NONE);
+        : (stateExplanation(of, sources, hasStopped) ??
+            (of === "etcd" ? quorumExplanation(sources) : undefined) ??
+            NONE);
   }
 }
 
@@ -375,15 +386,22 @@ function lossExplanation(of: string | undefined, sources: FactSources): Explanat
 }
 
 /** For the whole cluster, it is the most urgent state. */
-function stateExplanation(of: string | undefined, sources: FactSources): Explanation | undefined {
+function stateExplanation(
+  of: string | undefined,
+  sources: FactSources,
+  hasStopped = false,
+): Explanation | undefined {
   const facts = stateFacts(sources);
   const isAffected = ({ results }: FactSources, state: string | undefined): boolean =>
     results.runs.some(({ conditions }) =>
       conditions?.some((row) => row.of === of && row.condition === state),
     );
   // States with one root share the diagnosis of the first.
+  const ofSubject = facts.filter((fact) => fact.of === of);
+  // A pod that got its node only with the repair can then wait for its volume too, but that is not why it stopped.
   const fact =
-    facts.find((one) => one.of === of) ??
+    ofSubject.find(({ diagnosis }) => hasStopped && diagnosis?.state === "scheduledLate") ??
+    ofSubject[0] ??
     facts.find(
       ({ cause, diagnosis }) =>
         cause && (of === undefined || of === "cluster" || isAffected(sources, diagnosis?.state)),

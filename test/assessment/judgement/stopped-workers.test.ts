@@ -1,6 +1,8 @@
 /** A workload without traffic that a failure leaves without any running pod. */
 import { describe, expect, it } from "vitest";
 import { app } from "../../outages/company.ts";
+import { object } from "../../scenario/evidence/objects.ts";
+import { STARTS_IN_A } from "../../simplifications/simplification-cases.ts";
 import { resultOf, rto, specOf, spread, ZONE } from "../challenge/support.ts";
 
 const WORKER = "deployment/default/worker";
@@ -9,10 +11,15 @@ const PINNED = app("worker", 2, { pod: { nodeSelector: { [ZONE]: "a" } } }).slic
 const SPREAD = app("worker", 3, { pod: spread("worker", ZONE, "DoNotSchedule") }).slice(0, 1);
 const bound = (atMost: string) => ({ metric: "timeWithoutPods", of: WORKER, atMost, over: "worst" });
 
-async function answerOf(workers: readonly object[], objectives: readonly object[], repairAfter = "15m") {
+async function answerOf(
+  workers: readonly object[],
+  objectives: readonly object[],
+  repairAfter = "15m",
+  nodesInA = 1,
+) {
   const failures = [{ name: "a-lost", kind: "power", scope: { centre: "a" }, at: "3m", for: repairAfter }];
   const more = { horizon: "30m", failures, objectives: [rto("deployment/default/web"), ...objectives] };
-  const spec = specOf([...WEB, ...workers], more, {}, { a: 1, b: 1, c: 1 });
+  const spec = specOf([...WEB, ...workers], more, {}, { a: nodesInA, b: 1, c: 1 });
   return (await resultOf(spec, { replications: 1, challenge: false })).answer;
 }
 
@@ -25,6 +32,26 @@ describe("a worker without an objective", () => {
       expect(judgement.reasons).toMatchObject([{ kind: "noRunningPod", of: WORKER }]);
     },
   );
+
+  it("blames the zone of its volume, and not the wait for it after the repair", async () => {
+    const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "data" } }];
+    const storage = [
+      object("storage.k8s.io/v1", "StorageClass", "gp3", {
+        provisioner: "ebs.csi.aws.com",
+        volumeBindingMode: "WaitForFirstConsumer",
+      }),
+      object("v1", "PersistentVolumeClaim", "data", {
+        spec: {
+          accessModes: ["ReadWriteOnce"],
+          storageClassName: "gp3",
+          resources: { requests: { storage: "1Gi" } },
+        },
+      }),
+    ];
+    const worker = app("worker", 1, { pod: { ...STARTS_IN_A, volumes } }).slice(0, 1);
+    const { explanation } = await answerOf([...worker, ...storage], [], "15m", 3);
+    expect(explanation.cause[0]).toContain("can only be mounted on nodes that are down");
+  });
 
   it("passes if one of its pods survives", async () => {
     expect((await answerOf(SPREAD, [])).verdict.status).toBe("pass");
