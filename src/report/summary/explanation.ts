@@ -415,8 +415,8 @@ function stateExplanation(
   const unreplaced = conditions.filter(({ condition }) => condition === "notReplaced");
   // Pods that have only begun to wait have no diagnosis, but the scheduler's message says why they do.
   const { sentences } =
-    [...unreplaced, ...expiryFacts(sources), ...conditions].find((one) =>
-      isWhole ? one.condition === "unscheduled" : one.of === of,
+    [...unreplaced, ...expiryFacts(sources), ...conditions].find((found) =>
+      isWhole ? found.condition === "unscheduled" : found.of === of,
     ) ?? {};
   const remedy = lateCapacityRemedy(sources, of);
   return sentences && { cause: sentences, ...(remedy !== "" && { remedy }) };

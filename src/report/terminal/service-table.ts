@@ -105,13 +105,14 @@ function keySentence(table: ServiceTable, shown: ShownCells): string {
   return keys.size === 0 ? "" : `${[...keys].join(", ")}.`;
 }
 
-/** A FAIL explains only its miss, so this says why the first Service that users call and that has no miss is at risk. */
+/** A FAIL explains only its miss, so this says why the first Service that users call is at risk of missing its objective. */
 function riskSentence(table: ServiceTable, { rows, columns }: ShownCells): string {
   const { opening } = table;
   if (opening === null || table.rows[opening.row]?.cells[opening.column]?.state !== "missed") return "";
   for (const index of rows) {
     const [row, [cell]] = [table.rows[index], cellsIn(table, { rows: [index], columns })];
-    if (row?.isEntry && cell?.state === "atRisk") return `${shortName(table, row)} is at risk: ${cell.note}.`;
+    if (row?.isEntry && !isUnbounded(row) && cell?.state === "atRisk")
+      return `${shortName(table, row)} is at risk: ${cell.note}.`;
   }
   return "";
 }

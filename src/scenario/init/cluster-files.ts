@@ -37,7 +37,7 @@ export function isEmptyFile(file: string, from: FileSource): boolean {
   const chunks = from.readChunks?.(file);
   if (chunks === undefined) return false;
   const [first] = chunks;
-  return (first?.length ?? 0) === 0;
+  return first === undefined || first.length === 0;
 }
 
 function isManifestFile(file: string, from: FileSource): boolean {

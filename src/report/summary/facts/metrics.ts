@@ -1,5 +1,6 @@
 /** The facts that are metrics: those that the scenario asks for, and those that suit it. */
 
+import { greatest } from "d3-array";
 import type { ObjectiveMeasurement } from "../../../assessment/judgement/judge.ts";
 import { isMissed } from "../../../assessment/judgement/judge.ts";
 import { importantStoreFirst } from "../../../assessment/judgement/recovery-order.ts";
@@ -136,8 +137,8 @@ function usualMetrics(sources: FactSources): MetricRef[] {
 /** A value of 0 is shown too, because it says that every workload keeps running. */
 function longestWithoutPods({ results }: FactSources): MetricRef[] {
   const names = results.subjects("timeWithoutPods").map((of) => ({ metric: "timeWithoutPods", of }));
-  const worstOf = (name: MetricRef): number => results.spread(name)?.worst.value ?? 0;
-  return names.toSorted((a, b) => worstOf(b) - worstOf(a)).slice(0, 1);
+  const longest = greatest(names, (name) => results.spread(name)?.worst.value);
+  return longest === undefined ? [] : [longest];
 }
 
 /** The store whose RPO matters most. */
