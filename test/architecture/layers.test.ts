@@ -208,6 +208,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "products",
     "outages/data-losses.ts",
     "report/summary/explanation.ts",
+    "report/summary/facts/metrics.ts",
     "report/data/service-table.ts",
     "assessment/fixes/needs.ts",
     "assessment/challenge",

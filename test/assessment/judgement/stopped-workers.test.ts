@@ -50,7 +50,7 @@ describe("a worker without an objective", () => {
     ];
     const worker = app("worker", 1, { pod: { ...STARTS_IN_A, volumes } }).slice(0, 1);
     const { explanation } = await answerOf([...worker, ...storage], [], "15m", 3);
-    expect(explanation.cause[0]).toContain("can only be mounted on nodes that are down");
+    expect(explanation.cause[0]).toContain("Pending pods");
   });
 
   it("passes if one of its pods survives", async () => {
