@@ -51,6 +51,7 @@ const CACHE = new RegExp(
 );
 /** A front end's framework can require a prefix. Any other prefix usually names a third party. */
 const BACK_END_ADDRESS = /(?:^|PUBLIC_|APP_|VITE_)(?:API|BACKEND)_(?:BASE_)?(?:URL|URI|HOST|ENDPOINT)$/i;
+const ANY_ADDRESS = /(?:host(?:name)?|addr(?:ess)?|ur[il]|endpoint|server|base)s?$/i;
 const CONFIGURATION = /conf|settings|(?<![a-z])env/i;
 const CERTIFICATES =
   /(?<![a-z])(?:tls|ssl|ca|certs?|certificates?|crt|keystore|truststore|ssh|gpg)(?![a-z])/i;
@@ -116,7 +117,11 @@ function hiddenPartsOf(
   });
   if (!configuration.hasSource(kind, namespace, name)) {
     const keys = kind === "Secret" && by === "import" ? sealedKeysOf(namespace, name, configuration) : [];
-    return keys?.length ? keys.map(withKey) : [reference];
+    const variables = (keys ?? []).map(withKey);
+    // A name such as UPSTREAM_URL does not say what it leads to, so the Secret can hide any call.
+    const isUnclear = (variable: SourceReference): boolean =>
+      ANY_ADDRESS.test(variable.givenAs) && contentOf(variable) === undefined;
+    return variables.length === 0 || variables.some(isUnclear) ? [reference] : variables;
   }
   if (kind !== "Secret") return [];
   const entries = configuration

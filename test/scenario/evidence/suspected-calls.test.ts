@@ -138,7 +138,8 @@ describe("a back end", () => {
       const sealed = object("bitnami.com/v1alpha1", "SealedSecret", "settings", { spec });
       return suspected(site("web", SEALED), site("api"), [sealed]);
     };
-    expect([withKey("API_URL"), withKey("SENTRY_DSN")]).toEqual([["web api"], []]);
+    for (const key of ["API_URL", "UPSTREAM_URL", "CORE_HOST"]) expect(withKey(key)).toEqual(["web api"]);
+    for (const key of ["SENTRY_DSN", "MAILCHIMP_KEY"]) expect(withKey(key)).toEqual([]);
   });
 
   it("is not suspected if the front end has a database or another back end", () => {
