@@ -139,7 +139,7 @@ class ManifestReader {
           read.object = globalSettings.appliedTo(read.object, manifests);
   }
 
-  /** The settings of a workload are searched for its calls and for those of a store, so they are not ignored. */
+  /** The ConfigMaps and Secrets of a workload show its calls and the settings of a store, so they are not ignored. */
   #discountSettings(all: readonly ReadObject[]): void {
     const sources = all
       .flatMap(({ object }) => (isWorkload(object) && this.#options.configuration?.settingsOf(object)) || [])
